@@ -45,6 +45,13 @@ internal static class NodeCodes
         "Follow the text. Under systemd, the unit needs `PrivateDevices=no`, and before systemd 252 also `ProtectClock=no`."
     );
 
+    public static readonly DiagnosticCode CodeLimitUnenforced = new(
+        "code-limit-unenforced",
+        Owner,
+        "A runtime has a limit on memory, processes or scratch space that this machine cannot enforce.",
+        "Do as the warning says, or remove that limit from the runtime."
+    );
+
     public static readonly DiagnosticCode CodeWithoutGpu = new(
         "code-without-gpu",
         Owner,

@@ -11,6 +11,7 @@ internal sealed class CodeProcess : IAsyncDisposable
 
     private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(2);
 
+    private readonly LimitWatch? _watch;
     private readonly Queue<string> _lines = new();
     private readonly TaskCompletionSource _stop = new();
     private readonly TaskCompletionSource<Stream> _input = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -18,8 +19,10 @@ internal sealed class CodeProcess : IAsyncDisposable
     /// <param name="start">The command.</param>
     /// <param name="grace">The time between closing its input and killing it.</param>
     /// <param name="onLine">Receives each line of output.</param>
-    public CodeProcess(ProcessStartInfo start, TimeSpan grace = default, Action<string>? onLine = null)
+    /// <param name="watch">Ends it if it exceeds a limit.</param>
+    public CodeProcess(ProcessStartInfo start, TimeSpan grace = default, Action<string>? onLine = null, LimitWatch? watch = null)
     {
+        _watch = watch;
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
@@ -96,7 +99,7 @@ internal sealed class CodeProcess : IAsyncDisposable
             var reading = Task.WhenAll(ReadAsync(process.StandardOutput, onLine), ReadAsync(process.StandardError, onLine));
             var input = process.StandardInput.BaseStream;
             _input.SetResult(input);
-            Task.WaitAny(process.WaitForExitAsync(), _stop.Task);
+            string? breach = WaitForEnd(process);
             input.Close();
             if (!process.WaitForExit(grace))
             {
@@ -105,6 +108,11 @@ internal sealed class CodeProcess : IAsyncDisposable
             }
 
             Task.WaitAny([reading], OutputPatience);
+            if (breach is not null)
+            {
+                Keep(breach);
+            }
+
             return process.ExitCode;
         }
         catch (Win32Exception e)
@@ -112,6 +120,21 @@ internal sealed class CodeProcess : IAsyncDisposable
             Keep($"{start.FileName}: {new Win32Exception(e.NativeErrorCode).Message}");
             return -1;
         }
+    }
+
+    /// <summary>Waits until the process has ended or is to end. Returns the limit that it has exceeded, or null.</summary>
+    private string? WaitForEnd(Process process)
+    {
+        Task[] ends = [process.WaitForExitAsync(), _stop.Task];
+        while (Task.WaitAny(ends, _watch is null ? Timeout.InfiniteTimeSpan : LimitWatch.Interval) < 0)
+        {
+            if (_watch!.Breach(process.Id) is { } breach)
+            {
+                return breach;
+            }
+        }
+
+        return null;
     }
 
     private async Task ReadAsync(StreamReader output, Action<string>? onLine)

@@ -13,15 +13,21 @@ internal static class CodeRuntimes
     public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
     {
         string? shownData = needs.HidesData ? null : needs.Data;
+        ReportUnwatched(settings);
         if (settings.Sandbox == SandboxKind.None)
         {
-            return new Unconfined(shownData, settings.Variables);
+            if (settings.Limits.Scratch is not null)
+            {
+                CodeLimits.ReportUnenforced(settings, "scratch", "without a sandbox, the code can write anywhere", "use the sandbox");
+            }
+
+            return new Unconfined(shownData, settings);
         }
 
         string[] searched = needs.Data is null ? [.. settings.Folders] : [needs.Data, .. settings.Folders];
         string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
         string[] hidden = needs.HidesData ? [.. settings.Hidden, needs.Data!] : [.. settings.Hidden];
-        var sandbox = new Sandbox(hidden, searched, shown) { Variables = settings.Variables };
+        var sandbox = new Sandbox(hidden, searched, shown, await TemporarySizeAsync(settings, cancellation)) { Settings = settings };
         Array.ForEach(needs.Links, sandbox.Follow);
         sandbox.AddNames(needs.Scratch);
         sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
@@ -35,7 +41,7 @@ internal static class CodeRuntimes
     }
 
     /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
-    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, IReadOnlyDictionary<string, string> ownersVariables)
+    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, CodeSettings settings, IReadOnlyList<string> shared)
     {
         start.WorkingDirectory = "/";
         foreach (string argument in command.Arguments)
@@ -43,16 +49,49 @@ internal static class CodeRuntimes
             start.ArgumentList.Add(argument);
         }
 
-        foreach (var (name, value) in command.Variables.Concat(ownersVariables))
+        foreach (var (name, value) in command.Variables.Concat(settings.Variables))
         {
             start.Environment[name] = value;
         }
 
-        return new CodeProcess(start, command.Grace, command.OnLine);
+        var watch = settings.Limits == new CodeLimits() ? null : new LimitWatch(settings.Limits, shared);
+        return new CodeProcess(start, command.Grace, command.OnLine, watch);
+    }
+
+    private static void ReportUnwatched(CodeSettings settings)
+    {
+        const string Cause = "its kernel does not list the children of a process";
+        if (settings.Limits.Memory is not null && !LimitWatch.SeesProcesses)
+        {
+            CodeLimits.ReportUnenforced(settings, "memory", Cause, "use a common Linux");
+        }
+
+        if (settings.Limits.Processes is not null && !LimitWatch.SeesProcesses)
+        {
+            CodeLimits.ReportUnenforced(settings, "processes", Cause, "use a common Linux");
+        }
+    }
+
+    private static async Task<long?> TemporarySizeAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Limits.Temporary is null)
+        {
+            return null;
+        }
+
+        await using var help = new CodeProcess(StartInfo.Of(CodeProcess.Find("bwrap"), ["--help"]));
+        if (await help.Exit.WaitAsync(cancellation) != 0 || help.Lines.Any(line => line.Contains("--size ", StringComparison.Ordinal)))
+        {
+            return settings.Limits.Temporary;
+        }
+
+        string key = settings.Limits.Scratch is null ? "memory" : "scratch";
+        CodeLimits.ReportUnenforced(settings, key, "its bubblewrap cannot limit temporary files", "install bubblewrap 0.7 or later");
+        return null;
     }
 
     /// <summary>The runtime of <c>sandbox: none</c>, in which the code has the node's own rights, paths and environment.</summary>
-    private sealed class Unconfined(string? data, IReadOnlyDictionary<string, string> ownersVariables) : ICodeRuntime
+    private sealed class Unconfined(string? data, CodeSettings settings) : ICodeRuntime
     {
         public bool IsConfined => false;
 
@@ -62,7 +101,7 @@ internal static class CodeRuntimes
 
         public string Share(string folder, string target) => folder;
 
-        public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, ownersVariables);
+        public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, settings, shared: []);
     }
 }
 

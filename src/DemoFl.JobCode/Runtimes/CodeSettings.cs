@@ -46,6 +46,8 @@ internal sealed record CodeSettings
     /// <summary>Environment variables for the code, with or without a sandbox.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    public CodeLimits Limits { get; init; } = new();
+
     /// <summary>Paths that the sandbox never shows, even inside a folder that it does show.</summary>
     public IReadOnlyList<string> Hidden { get; init; } = [];
 

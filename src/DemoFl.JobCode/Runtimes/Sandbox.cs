@@ -8,6 +8,12 @@ internal sealed class Sandbox : ICodeRuntime
 {
     public const string UnitRemedy = "under systemd with the unit of `demofl kit install --allow-code`, or the drop-in job-code.conf";
 
+    /// <summary>
+    /// The shell's first commands in any isolation. A core dump would hold the rows, in a place that the system chooses. And if the machine
+    /// runs out of memory, the kernel is to end the code, and not the node.
+    /// </summary>
+    public const string Preamble = "ulimit -c 0; { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null";
+
     private const string AppArmorProfile = "bwrap-userns-restrict";
 
     private const string GeneralRemedy =
@@ -25,22 +31,32 @@ internal sealed class Sandbox : ICodeRuntime
     /// <summary>Without its own mount, /proc/sys would be writable for the code of a node that runs as root.</summary>
     private const string Isolation =
         "--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --hostname localhost --die-with-parent --new-session "
-        + $"--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --tmpfs /dev/shm --tmpfs /tmp --tmpfs {Home} --chdir /";
+        + "--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --chdir /";
+
+    private const string TemporaryPaths = $"/dev/shm /tmp {Home}";
 
     private const string SystemPaths =
         "/usr /bin /sbin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /sys/devices/system/cpu";
 
     private readonly List<string> _arguments = [.. Isolation.Split(' ')];
     private readonly List<string> _shown = [];
+    private readonly List<string> _shared = [];
     private readonly HashSet<string> _hidden;
 
     /// <summary>Finds all secrets before it shows any folder, because the data may lie inside one of the system's.</summary>
     /// <param name="hidden">Paths that stay out of sight inside any folder.</param>
     /// <param name="searched">The owner's files and folders, where other nodes may have left secrets.</param>
     /// <param name="shown">Paths to show besides the system's.</param>
+    /// <param name="temporaryBytes">The size of each temporary folder; null for the kernel's default.</param>
     /// <exception cref="CodeException">A secret cannot be left out.</exception>
-    public Sandbox(IEnumerable<string> hidden, IEnumerable<string> searched, IEnumerable<string> shown)
+    public Sandbox(IEnumerable<string> hidden, IEnumerable<string> searched, IEnumerable<string> shown, long? temporaryBytes = null)
     {
+        string[] size = temporaryBytes is null ? [] : ["--size", $"{temporaryBytes}"];
+        foreach (string path in TemporaryPaths.Split(' '))
+        {
+            _arguments.AddRange([.. size, "--tmpfs", path]);
+        }
+
         _hidden = [.. hidden.Select(Links.RealPath)];
         foreach (string path in searched)
         {
@@ -50,8 +66,8 @@ internal sealed class Sandbox : ICodeRuntime
         Show([.. SystemPaths.Split(' ').Where(Path.Exists), .. shown]);
     }
 
-    /// <summary>The owner's environment variables, which every command gets.</summary>
-    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+    /// <summary>The owner's environment variables and limits, which every command gets.</summary>
+    public CodeSettings Settings { get; init; } = new();
 
     public bool IsConfined => true;
 
@@ -137,10 +153,11 @@ internal sealed class Sandbox : ICodeRuntime
     public string Share(string folder, string target)
     {
         _arguments.AddRange("--bind", folder, target);
+        _shared.Add(folder);
         return target;
     }
 
-    public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Variables);
+    public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Settings, _shared);
 
     /// <summary>Binds a path read-only, without the hidden paths in it.</summary>
     /// <exception cref="CodeException">They cannot be left out.</exception>
@@ -216,9 +233,11 @@ internal sealed class Sandbox : ICodeRuntime
     public ProcessStartInfo Command(string program)
     {
         // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
-        // A core dump of crashing code would hold the rows, in a place that the system chooses.
-        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "ulimit -c 0; \"$@\"; exit $?", "sh"];
-        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
+        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", $"{Preamble}; {ProcessLimit()}\"$@\"; exit $?", "sh"];
+
+        // Otherwise /dev would be a further temporary folder. Its devices and /dev/shm stay writable.
+        string[] sealedDevices = Settings.Limits.Temporary is null ? [] : ["--remount-ro", "/dev"];
+        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, .. sealedDevices, "--remount-ro", "/", .. first, program]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
         start.Environment["HOME"] = Home;
@@ -239,6 +258,12 @@ internal sealed class Sandbox : ICodeRuntime
             throw new CodeException(Told, $"the sandbox cannot start ({process.LastLine}); {remedy}");
         }
     }
+
+    /// <summary>Stops code that forks faster than it is watched. Before Linux 5.14, the limit would count all processes of the user.</summary>
+    private string ProcessLimit() =>
+        Settings.Limits.Processes is { } count && Environment.OSVersion.Version >= new Version(5, 14)
+            ? $"ulimit -u {count} 2>/dev/null || ulimit -p {count} 2>/dev/null; "
+            : "";
 
     private bool IsShown(string path) => _shown.Exists(outer => path == outer || IsInside(path, outer));
 

@@ -52,6 +52,7 @@ CODES = {
     "code-files-hidden": ("note", "owner"),
     "code-import-left-out": ("warning", "analyst"),
     "code-left-out": ("note", "analyst"),
+    "code-limit-unenforced": ("warning", "owner"),
     "code-sent": ("note", "analyst"),
     "code-terms-unsigned": ("warning", "owner"),
     "code-without-gpu": ("note", "owner"),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 
@@ -8,7 +9,7 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
 {
     private const string VariablePrefix = "env.";
 
-    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices"];
+    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices", "memory", "processes", "scratch"];
 
     private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
 
@@ -31,6 +32,7 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
             Sandbox = Choice<SandboxKind>("sandbox") ?? SandboxKind.Bubblewrap,
             Folders = Paths("folders"),
             Devices = Paths("devices"),
+            Limits = new CodeLimits { Memory = Size("memory"), Processes = Count("processes"), Scratch = Size("scratch") },
         };
         RequireConsistent(settings);
         return settings;
@@ -81,6 +83,29 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
 
     private string[] Paths(string key) =>
         _values[key].Contains("") ? throw Error(key, "needs paths. Correct it") : [.. _values[key].Select(path => Path.GetFullPath(path))];
+
+    private int? Count(string key) =>
+        Text(key) switch
+        {
+            null => null,
+            var text when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0 => count,
+            var text => throw Error(key, $"is '{text}'. Use a positive integer"),
+        };
+
+    /// <summary>In the binary units of Slurm and of the container engines. A bare number would mean another unit in each.</summary>
+    private long? Size(string key)
+    {
+        if (Text(key) is not { } text)
+        {
+            return null;
+        }
+
+        int unit = "MGT".IndexOf(text[^1], StringComparison.Ordinal);
+        bool isNumber = int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count);
+        return unit >= 0 && isNumber && count is > 0 and < 1_000_000
+            ? (long)count << (20 + (10 * unit))
+            : throw Error(key, $"is '{text}'. Use a size such as 500M or 8G");
+    }
 
     private T? Choice<T>(string key)
         where T : struct, Enum

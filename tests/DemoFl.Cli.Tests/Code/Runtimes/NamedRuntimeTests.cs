@@ -43,6 +43,8 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
     [InlineData("runtimes: {a: {python: [p, q]}}", "needs one value")]
     [InlineData("runtimes: {a: {python: p, sandbox: 1}}", "Use one of bubblewrap, none")]
     [InlineData("runtimes: {a: {python: p, sandbox: none, folders: x}}", "folders needs a sandbox")]
+    [InlineData("runtimes: {a: {python: p, memory: 8000}}", "Use a size such as")]
+    [InlineData("runtimes: {a: {python: p, processes: 0}}", "Use a positive integer")]
     [InlineData("runtimes: {a: {rscript: r, launcher: torchrun}}", "launcher needs python")]
     [InlineData("runtimes: {a: {python: p, env: {DEMOFL_DATA: x}}}", "runtimes.a.env names DEMOFL_DATA")]
     [InlineData("runtimes: {default: {python: p}}\ncode-rscript: r", "both describe the default runtime")]
