@@ -169,6 +169,7 @@ internal sealed partial record NodeHost(
 
         try
         {
+            await JobCode.CodeRuntimes.RemoveLeftoversAsync([Data.Code, .. Data.Runtimes]);
             JobCode.CodeScratch.RemoveLeftovers(Owner.State);
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var shared = new SharedByParties(connections, group, incarnation, datasets)

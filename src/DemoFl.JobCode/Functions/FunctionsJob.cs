@@ -13,6 +13,9 @@ namespace DemoFl.JobCode;
 /// </summary>
 internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 {
+    /// <summary>A call that is interrupted this often most likely cannot finish in its runtime.</summary>
+    private const int MaxAttempts = 5;
+
     /// <summary>A short call-deadline must still leave time to start the interpreter and load the code.</summary>
     private static readonly TimeSpan LeastTimeToLoad = TimeSpan.FromMinutes(2);
 
@@ -157,9 +160,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     {
         try
         {
-            var functions = await StartAsync(call, stop);
-            var labels = (call.Layout as SummedLayout)?.Labels;
-            var result = await WithinAsync(Request.CallDeadline, CallAsync, stop);
+            var result = await CallUninterruptedAsync(call, arguments, stop);
             call.Layout.Check(result, sites);
             if (result is TableValue { Rows: var rows } && rows > Request.ReleasedRows)
             {
@@ -171,9 +172,6 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             RequireUnchanged(account.Job!, stop);
             account.Store(result!);
             return result!;
-
-            Task<CallValue?> CallAsync(CancellationToken limit) =>
-                functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit);
         }
         catch (CallFaultException failure) when (!stop.IsCancellationRequested)
         {
@@ -184,6 +182,28 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         {
             // Ending the process of an abandoned call is no fault of the code.
             throw new OperationCanceledException(stop);
+        }
+    }
+
+    /// <summary>No result has left an interrupted process, so the call is computed again under its first charge.</summary>
+    private async Task<CallValue?> CallUninterruptedAsync(FunctionCall call, MapValue arguments, CancellationToken stop)
+    {
+        var labels = (call.Layout as SummedLayout)?.Labels;
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var functions = await StartAsync(call, stop);
+                return await WithinAsync(
+                    Request.CallDeadline,
+                    limit => functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit),
+                    stop
+                );
+            }
+            catch (Exception e) when (e is CallFaultException or CodeException && attempt < MaxAttempts && _process is { IsInterrupted: true })
+            {
+                stop.ThrowIfCancellationRequested();
+            }
         }
     }
 

@@ -62,6 +62,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Whether a process lives, and has not been asked to end.</summary>
     public bool IsRunning => _process is { IsStopped: false, Exit.IsCompleted: false };
 
+    /// <inheritdoc cref="CodeProcess.IsInterrupted"/>
+    public bool IsInterrupted => _process is { IsInterrupted: true };
+
     /// <summary>The end of the last process's output.</summary>
     public string[] Lines => Array.FindAll(_process?.Lines ?? [], line => line != ReplyLine);
 

@@ -3,6 +3,22 @@ using System.Text;
 
 namespace DemoFl.JobCode;
 
+/// <summary>A runtime's own part in the life of a <see cref="CodeProcess"/>.</summary>
+internal sealed record CodeGuard
+{
+    /// <summary>The lowest exit code by which an engine or a scheduler, and not the code, has ended the process.</summary>
+    public const int Interrupted = 125;
+
+    /// <summary>Ends the process if it exceeds a limit.</summary>
+    public LimitWatch? Watch { get; init; }
+
+    /// <summary>Whether the runtime keeps the code's own exit codes below <see cref="Interrupted"/>.</summary>
+    public bool MayBeInterrupted { get; init; }
+
+    /// <summary>Gets the exit code, before the process counts as ended.</summary>
+    public Action<int>? Ended { get; init; }
+}
+
 /// <summary>A child process whose output is not trusted, so that only its end is kept. Thread-safe.</summary>
 internal sealed class CodeProcess : IAsyncDisposable
 {
@@ -11,7 +27,7 @@ internal sealed class CodeProcess : IAsyncDisposable
 
     private static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(2);
 
-    private readonly LimitWatch? _watch;
+    private readonly CodeGuard _guard;
     private readonly Queue<string> _lines = new();
     private readonly TaskCompletionSource _stop = new();
     private readonly TaskCompletionSource<Stream> _input = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,17 +35,17 @@ internal sealed class CodeProcess : IAsyncDisposable
     /// <param name="start">The command.</param>
     /// <param name="grace">The time between closing its input and killing it.</param>
     /// <param name="onLine">Receives each line of output.</param>
-    /// <param name="watch">Ends it if it exceeds a limit.</param>
-    public CodeProcess(ProcessStartInfo start, TimeSpan grace = default, Action<string>? onLine = null, LimitWatch? watch = null)
+    /// <param name="guard">The runtime's part.</param>
+    public CodeProcess(ProcessStartInfo start, TimeSpan grace = default, Action<string>? onLine = null, CodeGuard? guard = null)
     {
-        _watch = watch;
+        _guard = guard ?? new CodeGuard();
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
 
         // Bubblewrap dies with the thread that has started it, so that thread must not be the pool's.
         Exit = Task.Factory.StartNew(
-            () => Run(start, grace, onLine),
+            () => RunAndCleanUp(start, grace, onLine),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default
@@ -41,6 +57,9 @@ internal sealed class CodeProcess : IAsyncDisposable
 
     /// <summary>Whether this process has asked for the end.</summary>
     public bool IsStopped => _stop.Task.IsCompleted;
+
+    /// <summary>Whether it has ended through no fault of the code, as when its container was removed.</summary>
+    public bool IsInterrupted { get; private set; }
 
     public string[] Lines
     {
@@ -68,6 +87,14 @@ internal sealed class CodeProcess : IAsyncDisposable
         return folders.Select(folder => Path.Combine(folder, file)).FirstOrDefault(File.Exists, $"/usr/bin/{program}");
     }
 
+    /// <summary>Runs a program of the site's own. Returns the end of its output, which is empty if it fails or takes longer.</summary>
+    public static async Task<string[]> OutputOfAsync(ProcessStartInfo start, TimeSpan patience)
+    {
+        await using var process = new CodeProcess(start);
+        await ((Task)process.Exit).WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return process.Exit.IsCompleted && await process.Exit == 0 ? process.Lines : [];
+    }
+
     /// <summary>Writes an empty line to its input. That never completes if the program cannot be started.</summary>
     public async Task SendLineAsync()
     {
@@ -89,6 +116,13 @@ internal sealed class CodeProcess : IAsyncDisposable
     {
         _stop.TrySetResult();
         await Exit;
+    }
+
+    private int RunAndCleanUp(ProcessStartInfo start, TimeSpan grace, Action<string>? onLine)
+    {
+        int exitCode = Run(start, grace, onLine);
+        _guard.Ended?.Invoke(exitCode);
+        return exitCode;
     }
 
     private int Run(ProcessStartInfo start, TimeSpan grace, Action<string>? onLine)
@@ -113,6 +147,7 @@ internal sealed class CodeProcess : IAsyncDisposable
                 Keep(breach);
             }
 
+            IsInterrupted = _guard.MayBeInterrupted && process.ExitCode >= CodeGuard.Interrupted && breach is null && !IsStopped;
             return process.ExitCode;
         }
         catch (Win32Exception e)
@@ -126,9 +161,9 @@ internal sealed class CodeProcess : IAsyncDisposable
     private string? WaitForEnd(Process process)
     {
         Task[] ends = [process.WaitForExitAsync(), _stop.Task];
-        while (Task.WaitAny(ends, _watch is null ? Timeout.InfiniteTimeSpan : LimitWatch.Interval) < 0)
+        while (Task.WaitAny(ends, _guard.Watch is null ? Timeout.InfiniteTimeSpan : LimitWatch.Interval) < 0)
         {
-            if (_watch!.Breach(process.Id) is { } breach)
+            if (_guard.Watch!.Breach(process.Id) is { } breach)
             {
                 return breach;
             }

@@ -27,6 +27,11 @@ internal static class CodeRuntimes
         string[] searched = needs.Data is null ? [.. settings.Folders] : [needs.Data, .. settings.Folders];
         string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
         string[] hidden = needs.HidesData ? [.. settings.Hidden, needs.Data!] : [.. settings.Hidden];
+        if (settings.Image is not null)
+        {
+            return await OpenImageAsync(settings, new HiddenPaths(hidden, searched), shownData, cancellation);
+        }
+
         var sandbox = new Sandbox(hidden, searched, shown, await TemporarySizeAsync(settings, cancellation)) { Settings = settings };
         Array.ForEach(needs.Links, sandbox.Follow);
         sandbox.AddNames(needs.Scratch);
@@ -54,19 +59,66 @@ internal static class CodeRuntimes
             start.Environment[name] = value;
         }
 
-        var watch = settings.Limits == new CodeLimits() ? null : new LimitWatch(settings.Limits, shared);
-        return new CodeProcess(start, command.Grace, command.OnLine, watch);
+        return new CodeProcess(start, command.Grace, command.OnLine, new CodeGuard { Watch = LimitWatch.For(settings.Limits, shared) });
+    }
+
+    /// <summary>The place for a script of ours that describes the interpreter. It gets neither code nor data.</summary>
+    /// <exception cref="CodeException">The image is not the pinned one.</exception>
+    public static async Task<ICodeRuntime> ForInspectionAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Image is not { } image)
+        {
+            return new Unconfined(data: null, settings with { Limits = new() });
+        }
+
+        await image.VerifyAsync(cancellation);
+        return new Container(settings, new HiddenPaths(settings.Hidden, settings.Folders));
+    }
+
+    /// <summary>Ends what a killed process of this node has left in its runtimes.</summary>
+    public static async Task RemoveLeftoversAsync(IEnumerable<CodeSettings> runtimes)
+    {
+        foreach (var runtime in runtimes.Where(runtime => runtime.Image is not null).DistinctBy(runtime => runtime.Image!.Engine))
+        {
+            await new EngineCommand(runtime).RemoveLeftoversAsync();
+        }
+    }
+
+    /// <summary>The dataset's path for confined code. A file keeps its extension, by which readers choose a format.</summary>
+    public static string TargetOfData(string path) => Directory.Exists(path) ? "/job/data" : $"/job/data{Path.GetExtension(path)}";
+
+    private static async Task<Container> OpenImageAsync(
+        CodeSettings settings,
+        HiddenPaths hidden,
+        string? data,
+        CancellationToken cancellation
+    )
+    {
+        await settings.Image!.VerifyAsync(cancellation);
+        var container = new Container(settings, hidden);
+        await IsolationProbe.RequireAsync(container, settings, hidden, cancellation);
+        if (data is not null)
+        {
+            container.AddData(data);
+        }
+
+        return container;
     }
 
     private static void ReportUnwatched(CodeSettings settings)
     {
         const string Cause = "its kernel does not list the children of a process";
-        if (settings.Limits.Memory is not null && !LimitWatch.SeesProcesses)
+        if (LimitWatch.SeesProcesses || settings.Image is { Engine: not ImageEngine.Apptainer })
+        {
+            return;
+        }
+
+        if (settings.Limits.Memory is not null)
         {
             CodeLimits.ReportUnenforced(settings, "memory", Cause, "use a common Linux");
         }
 
-        if (settings.Limits.Processes is not null && !LimitWatch.SeesProcesses)
+        if (settings.Limits.Processes is not null)
         {
             CodeLimits.ReportUnenforced(settings, "processes", Cause, "use a common Linux");
         }

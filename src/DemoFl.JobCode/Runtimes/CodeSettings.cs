@@ -27,13 +27,19 @@ internal sealed record CodeSettings
     public SandboxKind Sandbox { get; init; }
 
     /// <summary>The kind of isolation, which an approval of code covers. It is stored, so a released word never changes.</summary>
-    public string Isolation => $"{Sandbox}";
+    public string Isolation => Image is null ? $"{Sandbox}" : $"{Image.Engine}";
 
     /// <summary>Whether the node's own children make namespaces, which a systemd unit may forbid.</summary>
-    public bool NeedsNamespaces => Sandbox != SandboxKind.None;
+    public bool NeedsNamespaces => Sandbox != SandboxKind.None && Image?.Engine != ImageEngine.Docker;
 
     /// <summary>Completes "the code runs ...".</summary>
-    public string Place => Sandbox == SandboxKind.None ? "without a sandbox" : "in a sandbox";
+    public string Place =>
+        this switch
+        {
+            { Image: { } image } => $"in an image under {image.Engine}",
+            { Sandbox: SandboxKind.None } => "without a sandbox",
+            _ => "in a sandbox",
+        };
 
     /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
     public bool NamesSandbox { get; init; }
@@ -45,6 +51,18 @@ internal sealed record CodeSettings
 
     /// <summary>Environment variables for the code, with or without a sandbox.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The image that takes the place of bubblewrap, and has the interpreters; or null.</summary>
+    public CodeImage? Image { get; init; }
+
+    /// <summary>Marks what this node starts outside its own processes, so that its next start can find any leftovers.</summary>
+    public string Label { get; init; } = "";
+
+    /// <summary>The path by which an interpreter is started.</summary>
+    public string PathOf(string interpreter) => Image is null ? CodeProcess.Find(interpreter) : interpreter;
+
+    /// <summary>Completes the remedy for an interpreter that does not start.</summary>
+    public string Installed => Image is null ? "there" : $"in the image, which {Image.Program} must have";
 
     public CodeLimits Limits { get; init; } = new();
 

@@ -26,6 +26,9 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
     /// <summary>Whether this kernel lists a process's children.</summary>
     public static bool SeesProcesses => File.Exists("/proc/thread-self/children");
 
+    /// <summary>Null if there is no limit.</summary>
+    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders) => limits == new CodeLimits() ? null : new(limits, folders);
+
     /// <summary>The limit that the code exceeds now, in words; or null.</summary>
     public string? Breach(int root)
     {

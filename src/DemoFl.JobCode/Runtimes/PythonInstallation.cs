@@ -52,20 +52,18 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
     )
     {
         string python = settings.Python!;
-        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
-        start.WorkingDirectory = "/";
-        start.Environment[UsedPackages.Variable] = string.Join(' ', used);
-        await using var process = new CodeProcess(start);
+        var command = new CodeCommand(settings.PathOf(python), ["-m", "demofl._installation", .. options, .. packages]);
+        command.Variables[UsedPackages.Variable] = string.Join(' ', used);
+        var place = await CodeRuntimes.ForInspectionAsync(settings with { Variables = new Dictionary<string, string>() }, cancellation);
+        await using var process = place.Start(command);
         if (
             await process.Exit.WaitAsync(cancellation) != 0
             || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
         )
         {
             string setting = settings.Setting("python", "--code-python");
-            throw new CodeException(
-                "its Python cannot run a job's code",
-                $"{python} cannot run a job's code ({process.LastLine}); install this release's package demofl there, or set {setting}"
-            );
+            string remedy = $"install this release's package demofl {settings.Installed}, or set {setting}";
+            throw new CodeException("its Python cannot run a job's code", $"{python} cannot run a job's code ({process.LastLine}); {remedy}");
         }
 
         var found = JsonSerializer.Deserialize(json, InstallationJson.Default.PythonInstallation)!;

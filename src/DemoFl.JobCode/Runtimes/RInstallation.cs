@@ -46,21 +46,16 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         CancellationToken cancellation
     )
     {
-        string executable = CodeProcess.Find(settings.Rscript!);
+        string executable = settings.PathOf(settings.Rscript!);
         using var scratch = new CodeScratch(settings.State);
         string script = Path.Combine(scratch.FullName, "installation.R");
         await File.WriteAllTextAsync(script, Script + "\n", cancellation);
         var wanted = packages.SelectMany(package => $"{package}>=0".Split(">=", StringSplitOptions.TrimEntries).Take(2));
-        var start = StartInfo.Of(executable, ["--vanilla", script, .. wanted]);
-        start.WorkingDirectory = scratch.FullName;
-        foreach (var (name, value) in settings.Variables)
-        {
-            start.Environment[name] = value;
-        }
-
-        start.Environment[UsedPackages.Variable] = string.Join(' ', used);
+        var place = await CodeRuntimes.ForInspectionAsync(settings, cancellation);
         List<string> lines = [];
-        await using var process = new CodeProcess(start, onLine: Keep);
+        var command = new CodeCommand(executable, ["--vanilla", place.Show(script, "/job/installation.R"), .. wanted]) { OnLine = Keep };
+        command.Variables[UsedPackages.Variable] = string.Join(' ', used);
+        await using var process = place.Start(command);
         if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
         {
             string setting = settings.Setting("rscript", "--code-rscript");
@@ -76,7 +71,7 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
             throw new CodeException($"its R lacks {missing}", $"the job's code needs {missing}; install that for {settings.Rscript}");
         }
 
-        string real = Storage.Links.RealPath(executable);
+        string real = settings.Image is null ? Storage.Links.RealPath(executable) : executable;
         string[] folders = [real, home, Configuration, .. PrefixOf(home), .. ValuesOf("part"), .. ValuesOf("library")];
         var versions = SiteVersions.Parse(string.Join(',', ValuesOf("version")));
         return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"), versions);

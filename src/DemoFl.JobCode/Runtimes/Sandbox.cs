@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using DemoFl.Storage;
+using static DemoFl.JobCode.HiddenPaths;
 
 namespace DemoFl.JobCode;
 
@@ -20,13 +21,9 @@ internal sealed class Sandbox : ICodeRuntime
         $"install bubblewrap and allow it user namespaces, {UnitRemedy}; "
         + "in a restricted pod, install the code as a trainer, or set sandbox to none";
 
-    private const string Told = "its sandbox for a job's code cannot start";
+    public const string Told = "its sandbox for a job's code cannot start";
     private const string Home = "/run/home";
-    private const int NamesShown = 10;
     private const int MaxLinks = 40;
-
-    /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
-    private const int MaxArguments = 6000;
 
     /// <summary>Without its own mount, /proc/sys would be writable for the code of a node that runs as root.</summary>
     private const string Isolation =
@@ -41,7 +38,7 @@ internal sealed class Sandbox : ICodeRuntime
     private readonly List<string> _arguments = [.. Isolation.Split(' ')];
     private readonly List<string> _shown = [];
     private readonly List<string> _shared = [];
-    private readonly HashSet<string> _hidden;
+    private readonly HiddenPaths _hidden;
 
     /// <summary>Finds all secrets before it shows any folder, because the data may lie inside one of the system's.</summary>
     /// <param name="hidden">Paths that stay out of sight inside any folder.</param>
@@ -57,12 +54,7 @@ internal sealed class Sandbox : ICodeRuntime
             _arguments.AddRange([.. size, "--tmpfs", path]);
         }
 
-        _hidden = [.. hidden.Select(Links.RealPath)];
-        foreach (string path in searched)
-        {
-            HideSecretsIn(path);
-        }
-
+        _hidden = new HiddenPaths(hidden, searched);
         Show([.. SystemPaths.Split(' ').Where(Path.Exists), .. shown]);
     }
 
@@ -124,7 +116,7 @@ internal sealed class Sandbox : ICodeRuntime
         for (int hop = 0; hop < MaxLinks && new FileInfo(path).LinkTarget is { } link; hop++)
         {
             string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(link, Path.GetDirectoryName(path)!));
-            if (!Path.Exists(target) || _hidden.Any(hidden => IsInside($"{Links.RealPath(target)}/", hidden)))
+            if (!Path.Exists(target) || _hidden.Encloses(target))
             {
                 return;
             }
@@ -146,7 +138,18 @@ internal sealed class Sandbox : ICodeRuntime
 
     public string Show(string path, string target)
     {
-        Bind(path, target);
+        foreach (var mount in _hidden.MountsOf(path, target))
+        {
+            _arguments.AddRange(
+                mount.Kind switch
+                {
+                    MountKind.EmptyFolder => ["--dir", mount.Target],
+                    MountKind.Link => ["--symlink", mount.Source, mount.Target],
+                    _ => (string[])["--ro-bind", mount.Source, mount.Target],
+                }
+            );
+        }
+
         return target;
     }
 
@@ -159,48 +162,7 @@ internal sealed class Sandbox : ICodeRuntime
 
     public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Settings, _shared);
 
-    /// <summary>Binds a path read-only, without the hidden paths in it.</summary>
-    /// <exception cref="CodeException">They cannot be left out.</exception>
-    private void Bind(string path, string target)
-    {
-        string real = Links.RealPath(path);
-        if (_hidden.Contains(real) || real == "/")
-        {
-            throw new CodeException(Told, $"the sandbox cannot show {path}, which is the node's own or another dataset; separate them");
-        }
-
-        if (!_hidden.Any(hidden => IsInside(hidden, real)))
-        {
-            _arguments.AddRange("--ro-bind", real, target);
-            return;
-        }
-
-        // A mount that covers a file ends when the file is replaced, so the folder is rebuilt from its other entries.
-        _arguments.AddRange("--dir", target);
-        foreach (var entry in new DirectoryInfo(real).EnumerateFileSystemInfos().Where(entry => !IsHidden(entry.FullName)))
-        {
-            if (_arguments.Count > MaxArguments)
-            {
-                throw new CodeException(Told, $"{path} has too many entries to hide the node's files among them; move those out");
-            }
-
-            if (entry.LinkTarget is { } link)
-            {
-                _arguments.AddRange("--symlink", link, Path.Combine(target, entry.Name));
-            }
-            else
-            {
-                Bind(entry.FullName, Path.Combine(target, entry.Name));
-            }
-        }
-    }
-
-    /// <summary>Shows the dataset. A file keeps its extension, by which readers choose a format.</summary>
-    public void AddData(string path)
-    {
-        string target = Directory.Exists(path) ? "/job/data" : $"/job/data{Path.GetExtension(path)}";
-        Data = Show(path, target);
-    }
+    public void AddData(string path) => Data = Show(path, CodeRuntimes.TargetOfData(path));
 
     /// <summary>Shows devices, and for a GPU also the parts of /sys that CUDA reads.</summary>
     /// <exception cref="CodeException">One does not exist.</exception>
@@ -281,31 +243,4 @@ internal sealed class Sandbox : ICodeRuntime
         return null;
     }
 
-    private static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
-
-    /// <summary>Hides the keys and disclosure logs that any node has left in a folder, or beside a file.</summary>
-    private void HideSecretsIn(string path)
-    {
-        string real = Links.RealPath(path);
-        bool isFolder = Directory.Exists(real);
-        string folder = isFolder ? real : Path.GetDirectoryName(real)!;
-
-        // Links are skipped, because the code can follow one only to what the sandbox shows anyway.
-        var options = new EnumerationOptions { RecurseSubdirectories = isFolder, AttributesToSkip = FileAttributes.ReparsePoint };
-        var entries = Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", options) : [];
-        _hidden.UnionWith(entries.Where(entry => entry != real && Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
-        string[] hiddenInside = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
-        if (hiddenInside is not [])
-        {
-            string names = string.Join(", ", hiddenInside.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
-            DiagnosticSink.Report(
-                NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {hiddenInside.Length} of the entries in {path}: {names}")
-            );
-        }
-    }
-
-    /// <summary>The companions of a hidden file, such as a log's questions or an editor's backup, begin with its name.</summary>
-    private bool IsHidden(string path) =>
-        _hidden.Contains(path.TrimEnd('~'))
-        || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith($"{hidden}.", StringComparison.Ordinal));
 }

@@ -221,7 +221,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             _failure = null;
             start.SetResult(null);
             await process.Exit.WaitAsync(halt);
-            if (!process.IsStopped)
+            if (!process.IsStopped && !process.IsInterrupted)
             {
                 // A signal that stops the node may have reached the process first.
                 await Task.Delay(Pause, halt);

@@ -1,15 +1,16 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary>Reads and checks the keys of one runtime.</summary>
-internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries)
+internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries)
 {
     private const string VariablePrefix = "env.";
 
-    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices", "memory", "processes", "scratch"];
+    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices", "memory", "processes", "scratch", "image", "engine"];
 
     private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
 
@@ -25,6 +26,7 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
         {
             Name = name == RuntimeKey.Default ? "" : name,
             IsListed = true,
+            Image = Image(),
             Python = Text("python"),
             Rscript = Text("rscript"),
             Launcher = Text("launcher") ?? "",
@@ -47,6 +49,11 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
             throw Error("python", "is missing. Set it, or set rscript");
         }
 
+        if (settings.Image is not null && _values.Contains("sandbox"))
+        {
+            throw Error("sandbox", "is set, and the image isolates the code. Leave it out");
+        }
+
         if (settings.Python is null)
         {
             RefuseAny(["launcher"], "python");
@@ -56,6 +63,26 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
         {
             RefuseAny(["folders", "devices"], "a sandbox");
         }
+    }
+
+    private CodeImage? Image()
+    {
+        if (Text("image") is not { } text)
+        {
+            RefuseAny(["engine"], "an image");
+            return null;
+        }
+
+        var engine = Choice<ImageEngine>("engine") ?? throw Error("engine", "is missing. Set it to podman, docker or apptainer");
+        var pinned = PinnedImage().Match(text);
+        string image = pinned.Groups["name"].Value;
+        if (!pinned.Success || (engine == ImageEngine.Apptainer && image is ""))
+        {
+            string source = engine == ImageEngine.Apptainer ? "sha256sum" : $"{Text("engine")} images --digests";
+            throw Error("image", $"is not pinned by its digest. Append @sha256:DIGEST, which `{source}` shows");
+        }
+
+        return new CodeImage(engine, engine == ImageEngine.Apptainer ? Path.GetFullPath(image) : image, pinned.Groups["digest"].Value);
     }
 
     private void RefuseAny(string[] keys, string missing)
@@ -122,4 +149,7 @@ internal sealed class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries
     }
 
     private CliException Error(string key, string flaw) => new($"runtimes.{name}.{key} {flaw}.");
+
+    [GeneratedRegex(@"\A((?<name>[^-].*)@)?sha256:(?<digest>[0-9a-f]{64})\z")]
+    private static partial Regex PinnedImage();
 }

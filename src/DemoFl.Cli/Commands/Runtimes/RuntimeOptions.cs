@@ -2,6 +2,7 @@ using System.CommandLine;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
+using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
 
@@ -24,7 +25,8 @@ internal sealed class RuntimeOptions
     public DataSettings AddTo(DataSettings data, ParseResult parsed, string? shorthand)
     {
         var entries = parsed.GetValue(Option)!.Select(EntryOf);
-        var runtimes = entries.GroupBy(entry => entry.Runtime).Select(keys => new RuntimeKeys(keys.Key, keys).Read()).ToList();
+        var read = entries.GroupBy(entry => entry.Runtime).Select(keys => new RuntimeKeys(keys.Key, keys).Read());
+        var runtimes = read.Select(runtime => runtime with { Label = LabelOf(parsed) }).ToList();
         if (runtimes is [])
         {
             return data;
@@ -40,6 +42,13 @@ internal sealed class RuntimeOptions
         return data.TakesCode
             ? data
             : throw new CliException("--runtimes applies to a job's code, and needs a table or data given as code:PATH. Leave it out.");
+    }
+
+    /// <summary>The same at each start of this node, and another for every other node that shares its engine or cluster.</summary>
+    private static string LabelOf(ParseResult parsed)
+    {
+        string keys = parsed.GetValue<DirectoryInfo>(Flags.Keys)!.FullName;
+        return OwnerRequest.IdOf($"{Environment.MachineName}\n{keys}\n{parsed.GetValue<string>(Flags.Name)}");
     }
 
     /// <summary>The message never quotes a value, which may be a secret.</summary>
@@ -63,6 +72,8 @@ internal sealed class RuntimeOptions
         return key switch
         {
             "python" or "rscript" => $"{path}={ValuePaths.Program(value, folder)}",
+            "image" when value.Split('@') is [var file, var digest] && Path.GetExtension(file) == ".sif" =>
+                $"{path}={ValuePaths.File(file, folder)}@{digest}",
             "folders" or "devices" => $"{path}={ValuePaths.File(value, folder)}",
             _ => text,
         };

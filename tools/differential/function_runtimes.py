@@ -1,0 +1,137 @@
+"""Site functions and training code in each kind of runtime: their results, their isolation, their faults and their cost."""
+
+from __future__ import annotations
+
+import math
+import socket
+import statistics
+import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, Callable
+
+import numpy as np
+from function_hospitals import NEWTON, fit
+from harness.service import finish
+from harness.waiting import JOB_SECONDS, wait_for
+from runtime_sites import RuntimeSites, output
+
+import demofl
+from demofl._command.program import command
+
+TRAINER = '''
+import os, pathlib, demofl
+mean = float(demofl.table()["age"].mean())
+class trainer:
+    def describe(self, job): return {"w": (400_000,)}
+    def train(self, parameters, plan):
+        mark = pathlib.Path(os.environ["DEMOFL_STATE"], "rounds", str(plan.index))
+        mark.parent.mkdir(exist_ok=True)
+        mark.write_text("done")
+        return demofl.Update({"w": parameters["w"] + mean * len(list(mark.parent.iterdir()))}, 1, 0, 0, 1)
+'''
+LARGE = 1_200_000
+
+
+def results(sites: RuntimeSites) -> None:
+    tables = {name: f"{name}.csv" for name in sites.names}
+    with demofl.open(tables, "code", schema="schema.json", runtime="study", progress=False, max_numbers=2 * LARGE,
+                     options={"sandbox_folder": str(sites.gates)}) as rehearsal:
+        expected, _ = fit(rehearsal, 3, str(sites.gates))
+        noise = rehearsal.call("noise", {"size": LARGE}, returns=np.zeros(LARGE))
+
+    with sites.open_approved(max_numbers=2 * LARGE) as job, socket.create_server(("127.0.0.1", 0)) as listener:
+        assert np.array_equal(fit(job, 3, str(sites.gates))[0], expected)
+        assert np.array_equal(job.call("noise", {"size": LARGE}, returns=np.zeros(LARGE)), noise)
+        secrets = [sites.folder / path for name in sites.names for path in [f"{name}/{name}.key", f"{name}.csv"]]
+        assert all(path.exists() for path in secrets)
+        arguments = {"files": ":".join(map(str, [*secrets, sites.gates])), "port": listener.getsockname()[1]}
+        reached = job.call("reached", arguments, returns={"files": 0.0, "listener": 0.0})
+        assert reached == {"files": len(sites.names), "listener": 0}, f"each site may see only the gates, but the total is {reached}"
+    wait_for(lambda: not sites.leftovers(), "the end of the code")
+
+
+def training(sites: RuntimeSites) -> None:
+    Path("training").mkdir()
+    Path("training/trainer.py").write_text(TRAINER)
+    keys = dict(code="training", schema="schema.json", runtime="study", start={"w": np.zeros(400_000)}, rounds=3)
+    expected = demofl.run([f"{name}.csv" for name in sites.names], progress=False, folder="rehearsal", **keys).model["w"]
+    job = sites.analyst.submit(sites=sites.names, **keys)
+    sites.approve_requests(1)
+    np.testing.assert_allclose(finish(job).model["w"], expected, rtol=1e-6)
+    for name in sites.names:
+        assert len(list(Path(name).glob("job-code/*/jobs/*/*/state/rounds/*"))) == 3, f"{name} lacks its trainer's state"
+    wait_for(lambda: not sites.leftovers(), "the end of the code")
+
+
+def faults(sites: RuntimeSites) -> None:
+    """Each fault hits one site in the middle of a call. The limit on calls leaves no room for a second charge."""
+    def kill_node(name: str) -> None:
+        sites.kill(name)
+        sites.restart(name)
+
+    injected: list[tuple[str, Callable[[str], Any]]] = [(name, kill_node) for name in sites.names[1:]]
+    injected.append(("podman", lambda _: output("podman", "rm", "--force", *sites.containers())))
+    sites.forget_steps()
+    with sites.open_approved(max_calls=len(injected) + 1) as job, ThreadPoolExecutor() as pool:
+        def call(step: int) -> Any:
+            return job.call("newton", {"beta": np.zeros(3), "gates": str(sites.gates), "step": step}, returns=NEWTON)
+
+        for step, (name, inject) in enumerate(injected):
+            sites.hold(step, name).touch()
+            total = pool.submit(call, step)
+            wait_for(lambda: all(sites.draws(step, other) for other in sites.names if other != name), "the other sites")
+            wait_for(lambda: sites.starts(step, name), f"{name} to begin")
+            inject(name)
+            wait_for(lambda: sites.starts(step, name) > 1, f"{name} to begin again")
+            sites.hold(step, name).unlink()
+            drawn = total.result(JOB_SECONDS)["draw"]
+            assert drawn == math.fsum(sites.draws(step, other)[-1] for other in sites.names), f"step {step} has another total"
+            assert len(sites.draws(step, name)) == 1, f"the first process of {name} has gone on"
+
+        step = len(injected)
+        for name in sites.names:
+            sites.hold(step, name).touch()
+        total = pool.submit(call, step)
+        wait_for(lambda: all(sites.starts(step, name) for name in sites.names), "the last call")
+        sites.revoke_job()
+        assert "withdrawn" in str(total.exception(JOB_SECONDS))
+        wait_for(lambda: not sites.leftovers(), "the end of the code")
+
+
+def leftovers(sites: RuntimeSites) -> None:
+    """A container that no longer follows its input is removed at the node's start, and one of another node stays."""
+    with sites.open_approved() as job:
+        job.call("power", {"exponent": 1}, returns=0.0)
+        label = output("podman", "ps", '--format={{index .Labels "demofl.node"}}').strip()
+    wait_for(lambda: not sites.leftovers(), "the end of the code")
+    start = ["podman", "run", "--detach", "--network=none", "--stop-timeout=0"]
+    sleep = [sites.runtimes["podman"]["image"], "sleep", "900"]
+    output(*start, f"--label=demofl.node={label}", *sleep)
+    other = output(*start, "--label=demofl.node=other", *sleep)[:12]
+    sites.crash("podman")
+    wait_for(lambda: sites.containers() == [other], "the removal of the leftover")
+    output("podman", "rm", "--force", other)
+
+
+def doctor(sites: RuntimeSites) -> None:
+    for name in sites.names:
+        checked = subprocess.run([*command(), "doctor", f"--config={name}.yaml"], capture_output=True, text=True)
+        assert "runs a function in" in checked.stdout and "cannot enforce" not in checked.stderr, checked.stdout + checked.stderr
+
+
+def runtime_times() -> None:
+    """Three sites use one kind of runtime at a time. The first call includes their start."""
+    with RuntimeSites() as sites:
+        del sites.names[3:]
+        sites.start_all(offers_all=True)
+        for kind in sites.runtimes:
+            with sites.open_approved(runtime=kind) as job:
+                wait_for(lambda: sites.status()["leaders"], "the election")
+                seconds = []
+                for size in range(1, 43):
+                    began = time.monotonic()
+                    job.call("noise", {"size": size}, returns=np.zeros(size))
+                    seconds.append(time.monotonic() - began)
+            print(f"  {kind}: the first call takes {seconds[0]:.1f} s, and a later one {statistics.median(seconds[2:]) * 1000:.0f} ms")

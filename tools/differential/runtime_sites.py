@@ -1,0 +1,108 @@
+"""Hospitals on a real service, each of which means something else by the runtime "study"."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import runtime_images
+from function_hospitals import Hospitals, rows_of
+
+TOOLS = ["bwrap", "podman", "runc", "apptainer"]
+APPTAINER = Path(__file__).resolve().parents[2] / "artifacts" / "apptainer" / "bin"
+PATH = f"{os.environ['PATH']}:/usr/sbin:{APPTAINER}"
+ATTEMPTS = '''
+@demofl.summed
+def reached(table, files, port):
+    import os, socket
+    with socket.socket() as client:
+        return {"files": float(sum(map(os.path.exists, files.split(":")))), "listener": float(client.connect_ex(("127.0.0.1", port)) == 0)}
+'''
+
+
+def obstacle() -> str | None:
+    if sys.platform != "linux":
+        return "needs Linux"
+    missing = [tool for tool in TOOLS if not shutil.which(tool, path=PATH)]
+    if missing or os.geteuid() != 0:
+        return f"needs root and scripts/test-deps --runtimes (missing: {', '.join(missing) or 'root'})"
+    return None
+
+
+def output(*words: str) -> str:
+    return subprocess.run(words, stdout=subprocess.PIPE, text=True, check=True).stdout
+
+
+class RuntimeSites(Hospitals):
+    """Each site has the name of its runtime's kind. This changes the process's environment, and restores it."""
+
+    def __init__(self) -> None:
+        super().__init__(["bubblewrap", "podman", "apptainer"])
+        self.callback(os.environ.update, PATH=os.environ["PATH"])
+        self._set({"PATH": PATH, **runtime_images.podman_variables(self.folder / "engine")})
+        self.callback(subprocess.run, ["umount", "--quiet", self.folder / "engine/graph/overlay"], check=False)
+        self.callback(output, "podman", "rm", "--all", "--force")
+        self._reviewed: set[str] = set()
+        with open("code/sites.py", "a") as code:
+            code.write(ATTEMPTS)
+        root = self.folder / "image"
+        runtime_images.write_root(root)
+        self.runtimes: dict[str, dict[str, Any]] = {
+            "bubblewrap": {"python": sys.executable},
+            "podman": {"python": "python3", "engine": "podman", "image": runtime_images.podman_image(root)},
+            "apptainer": {"python": "python3", "engine": "apptainer", "image": runtime_images.apptainer_image(root)},
+        }
+        shutil.rmtree(root)
+
+    def start_all(self, offers_all: bool = False) -> None:
+        """With ``offers_all``, each site also offers every kind under its own name."""
+        self.start_server()
+        for site, name in enumerate(self.names):
+            np.savetxt(f"{name}.csv", rows_of(site), delimiter=",", header="site,age,dose,died", comments="", fmt="%.17g")
+            common = {"folders": [str(self.gates)], "memory": "700M", "processes": 200, "scratch": "100M"}
+            offered = {"study": self.runtimes[name], **(self.runtimes if offers_all else {})}
+            runtimes = {key: {**runtime, **common} for key, runtime in offered.items()}
+            Path(f"{name}.yaml").write_text(json.dumps({"name": name, "keys": name, "data": f"{name}.csv", "runtimes": runtimes}))
+            self.start_node(name, f"--config={name}.yaml")
+
+    def open_approved(self, runtime: str = "study", **keys: Any) -> Any:
+        """The code has a request of its own in the first job of each runtime."""
+        job = self.open(runtime=runtime, **keys)
+        self.approve_requests(1 if runtime in self._reviewed else 2)
+        self._reviewed.add(runtime)
+        return job
+
+    def approve_requests(self, count: int) -> None:
+        for _ in range(count):
+            self._requests += 1
+            for name in self.names:
+                self.approve(name, self._requests)
+
+    def revoke_job(self) -> None:
+        for name in self.names:
+            self.run("approve", str(self._requests), "--revoke", f"--keys={name}")
+
+    def containers(self) -> list[str]:
+        return output("podman", "ps", "--all", "--quiet").split()
+
+    def leftovers(self) -> list[str]:
+        """The containers, and the processes whose arguments or mounts are of these sites' code."""
+        found = self.containers()
+        for process in Path("/proc").glob("[0-9]*"):
+            try:
+                if f" {self.gates} " in (process / "mountinfo").read_text():
+                    found.append((process / "cmdline").read_text())
+            except OSError:
+                continue  # It has just ended.
+        return found
+
+    def _set(self, variables: dict[str, str]) -> None:
+        for name in variables.keys() - os.environ.keys():
+            self.callback(os.environ.pop, name)
+        os.environ.update(variables)
