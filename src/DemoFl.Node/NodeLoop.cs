@@ -125,10 +125,12 @@ internal sealed class NodeLoop : IDisposable
             await _outage.NoteAsync(Recollection.Outage, ended.Token);
             while (_outcome is null && !_suspended)
             {
-                var deadline = _peers.HasStrangers ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
+                bool polls = _peers.HasStrangers || _options.IsQueued is not null;
+                var deadline = polls ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
                 object item = await _inbox.NextAsync(deadline, ended.Token);
                 await StepAsync(item, ended.Token);
                 Renew();
+                LeaveIfQueued();
                 await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);
             }
 
@@ -192,6 +194,16 @@ internal sealed class NodeLoop : IDisposable
         {
             Log.CertificateRenewed(_logger, _options.Name);
             (_suspended, RejoinsBecause) = (true, "this node has a new certificate");
+        }
+    }
+
+    /// <summary>A round's deadlines would take the wait for a failure. The node's next look at the job reports the queue.</summary>
+    private void LeaveIfQueued()
+    {
+        if (_options.IsQueued?.Invoke() == true)
+        {
+            _suspended = true;
+            RejoinsBecause = "the job's code waits in the cluster's queue";
         }
     }
 

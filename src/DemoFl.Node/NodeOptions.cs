@@ -70,6 +70,9 @@ public sealed record NodeOptions
     /// <summary>The name of the dataset behind <see cref="Trainer"/> and <see cref="Subjects"/>; null if it has none.</summary>
     internal string? Dataset { get; init; }
 
+    /// <inheritdoc cref="Standby.JobData.IsQueued"/>
+    internal Func<bool>? IsQueued { get; init; }
+
     /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
     internal Action? BeforeAnswer { get; init; }
 

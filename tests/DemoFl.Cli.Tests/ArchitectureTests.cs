@@ -104,7 +104,8 @@ public sealed class ArchitectureTests
         [
             "Capabilities", "CapabilitySets", "CodeBinding",
             "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
-            "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteSet", "SiteSetKind", "SitesChanged", "SitesInvited",
+            "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteQueued", "SiteSet", "SiteSetKind",
+            "SitesChanged", "SitesInvited",
             "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "get_CodeTerms", "get_EndsCall",
             "set_Capabilities", "set_Code", "set_CodeTerms",
             "set_DescribeChangedSites", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_Sites",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import socket
 import statistics
@@ -15,13 +16,13 @@ import numpy as np
 from function_hospitals import NEWTON, fit
 from harness.service import finish
 from harness.waiting import JOB_SECONDS, wait_for
-from runtime_sites import RuntimeSites, output
+from runtime_sites import IDLE_SECONDS, RuntimeSites, output
 
 import demofl
 from demofl._command.program import command
 
 TRAINER = '''
-import os, pathlib, demofl
+import os, pathlib, time, demofl
 mean = float(demofl.table()["age"].mean())
 class trainer:
     def describe(self, job): return {"w": (400_000,)}
@@ -29,6 +30,8 @@ class trainer:
         mark = pathlib.Path(os.environ["DEMOFL_STATE"], "rounds", str(plan.index))
         mark.parent.mkdir(exist_ok=True)
         mark.write_text("done")
+        while os.path.exists(f"{plan.config['gates']}/hold-round-{plan.index}"):
+            time.sleep(0.02)
         return demofl.Update({"w": parameters["w"] + mean * len(list(mark.parent.iterdir()))}, 1, 0, 0, 1)
 '''
 LARGE = 1_200_000
@@ -56,9 +59,17 @@ def training(sites: RuntimeSites) -> None:
     Path("training").mkdir()
     Path("training/trainer.py").write_text(TRAINER)
     keys = dict(code="training", schema="schema.json", runtime="study", start={"w": np.zeros(400_000)}, rounds=3)
+    keys.update(config={"gates": str(sites.gates)}, on_party_lost="wait")
     expected = demofl.run([f"{name}.csv" for name in sites.names], progress=False, folder="rehearsal", **keys).model["w"]
+    hold = sites.gates / "hold-round-3"
+    hold.touch()
     job = sites.analyst.submit(sites=sites.names, **keys)
     sites.approve_requests(1)
+
+    # The next allocation needs the state of the first two rounds.
+    wait_for(lambda: list(Path("bubblewrap").glob("job-code/*/jobs/*/*/state/rounds/3")), "the last round")
+    output("scancel", *sites.allocations())
+    hold.unlink()
     np.testing.assert_allclose(finish(job).model["w"], expected, rtol=1e-6)
     for name in sites.names:
         assert len(list(Path(name).glob("job-code/*/jobs/*/*/state/rounds/*"))) == 3, f"{name} lacks its trainer's state"
@@ -73,6 +84,7 @@ def faults(sites: RuntimeSites) -> None:
 
     injected: list[tuple[str, Callable[[str], Any]]] = [(name, kill_node) for name in sites.names[1:]]
     injected.append(("podman", lambda _: output("podman", "rm", "--force", *sites.containers())))
+    injected.append(("slurm", lambda _: output("scancel", *sites.allocations())))
     sites.forget_steps()
     with sites.open_approved(max_calls=len(injected) + 1) as job, ThreadPoolExecutor() as pool:
         def call(step: int) -> Any:
@@ -115,8 +127,48 @@ def leftovers(sites: RuntimeSites) -> None:
     output("podman", "rm", "--force", other)
 
 
+def queue(sites: RuntimeSites) -> None:
+    """A wait in the queue outlasts the job's deadlines, also after an idle job has given its allocation back."""
+    def waiting() -> str:
+        return str(next(listed for listed in sites.operate("job", "list") if listed["number"] == job.job).get("waiting"))
+
+    deadline = f"{IDLE_SECONDS}s"
+    with sites.open_approved(max_calls=2, call_deadline=deadline, party_deadline=deadline) as job, ThreadPoolExecutor() as pool:
+        job.call("power", {"exponent": 1}, returns=0.0)
+        wait_for(lambda: not sites.allocations(), "the idle job to give its allocation back")
+        output("scontrol", "update", "PartitionName=study", "State=DOWN")
+        try:
+            total = pool.submit(job.call, "power", {"exponent": 2}, returns=0.0)
+            wait_for(lambda: "waits in its cluster's queue" in waiting(), "the analyst to read of the queue")
+            overdue = time.monotonic() + 1.5 * IDLE_SECONDS
+            wait_for(lambda: time.monotonic() > overdue or total.done(), "the deadlines to pass")
+            assert not total.done(), total.exception()
+
+        finally:
+            output("scontrol", "update", "PartitionName=study", "State=UP")
+        assert math.isclose(total.result(JOB_SECONDS), sites.total_power(2))
+
+
+def killed_in_queue(sites: RuntimeSites) -> None:
+    with sites.open_approved(max_calls=1) as job, ThreadPoolExecutor() as pool:
+        output("scontrol", "update", "PartitionName=study", "State=DOWN")
+        try:
+            wait_for(lambda: not sites.allocations(), "the end of earlier jobs")
+            total = pool.submit(job.call, "power", {"exponent": 2}, returns=0.0)
+            wait_for(sites.allocations, "a place in the queue")
+            sites.kill("slurm")
+            wait_for(lambda: not sites.allocations(), "the end of that place")
+        finally:
+            output("scontrol", "update", "PartitionName=study", "State=UP")
+        sites.restart("slurm")
+        assert math.isclose(total.result(JOB_SECONDS), sites.total_power(2))
+
+
 def doctor(sites: RuntimeSites) -> None:
-    for name in sites.names:
+    both = json.loads(Path("apptainer.yaml").read_text())
+    both["runtimes"]["study"]["slurm"] = sites.runtimes["slurm"]["slurm"]
+    Path("both.yaml").write_text(json.dumps(both))
+    for name in [*sites.names, "both"]:
         checked = subprocess.run([*command(), "doctor", f"--config={name}.yaml"], capture_output=True, text=True)
         assert "runs a function in" in checked.stdout and "cannot enforce" not in checked.stderr, checked.stdout + checked.stderr
 

@@ -13,8 +13,10 @@ from typing import Any
 import numpy as np
 import runtime_images
 from function_hospitals import Hospitals, rows_of
+from runtime_cluster import start_cluster
 
-TOOLS = ["bwrap", "podman", "runc", "apptainer"]
+TOOLS = ["bwrap", "podman", "runc", "apptainer", "munged", "slurmctld", "slurmd", "srun"]
+IDLE_SECONDS = 10
 APPTAINER = Path(__file__).resolve().parents[2] / "artifacts" / "apptainer" / "bin"
 PATH = f"{os.environ['PATH']}:/usr/sbin:{APPTAINER}"
 ATTEMPTS = '''
@@ -43,9 +45,10 @@ class RuntimeSites(Hospitals):
     """Each site has the name of its runtime's kind. This changes the process's environment, and restores it."""
 
     def __init__(self) -> None:
-        super().__init__(["bubblewrap", "podman", "apptainer"])
+        super().__init__(["bubblewrap", "podman", "apptainer", "slurm"])
         self.callback(os.environ.update, PATH=os.environ["PATH"])
-        self._set({"PATH": PATH, **runtime_images.podman_variables(self.folder / "engine")})
+        self._set({"PATH": PATH, "SLURM_CONF": str(self.folder / "slurm/slurm.conf")})
+        self._set(runtime_images.podman_variables(self.folder / "engine"))
         self.callback(subprocess.run, ["umount", "--quiet", self.folder / "engine/graph/overlay"], check=False)
         self.callback(output, "podman", "rm", "--all", "--force")
         self._reviewed: set[str] = set()
@@ -59,6 +62,9 @@ class RuntimeSites(Hospitals):
             "apptainer": {"python": "python3", "engine": "apptainer", "image": runtime_images.apptainer_image(root)},
         }
         shutil.rmtree(root)
+        start_cluster(self)
+        slurm = {"folder": str(self.folder / "shared"), "partition": "study", "time": "1h", "cpus": 1, "idle": f"{IDLE_SECONDS}s"}
+        self.runtimes["slurm"] = {**self.runtimes["bubblewrap"], "slurm": slurm}
 
     def start_all(self, offers_all: bool = False) -> None:
         """With ``offers_all``, each site also offers every kind under its own name."""
@@ -91,9 +97,12 @@ class RuntimeSites(Hospitals):
     def containers(self) -> list[str]:
         return output("podman", "ps", "--all", "--quiet").split()
 
+    def allocations(self) -> list[str]:
+        return output("squeue", "--noheader", "--format=%i").split()
+
     def leftovers(self) -> list[str]:
-        """The containers, and the processes whose arguments or mounts are of these sites' code."""
-        found = self.containers()
+        """The containers, the allocations and their folders, and the processes that have the mounts of these sites' code."""
+        found = [*self.containers(), *self.allocations(), *map(str, self.folder.glob("shared/*/*"))]
         for process in Path("/proc").glob("[0-9]*"):
             try:
                 if f" {self.gates} " in (process / "mountinfo").read_text():

@@ -164,7 +164,8 @@ internal sealed class NodeCommand
         }
 
         Option[] ofParties = [.. _data.Options, _dataset, _listDataset, _count, _beside, _allow, _allowPlain, _minRows, _requireApproval, _keepModel];
-        return Array.Find([.. ofParties, .. _code.Options, _runtimes.Option], option => parsed.GetResult(option) is { Implicit: false }) is { } given
+        Option[] ofCode = [.. _code.Options, _runtimes.Option];
+        return Array.Find([.. ofParties, .. ofCode], option => parsed.GetResult(option) is { Implicit: false }) is { } given
             ? throw new CliException($"{given.Name} is for a node with data, and this one has --no-data. Leave one of them out.")
             : DataSettings.Empty;
     }

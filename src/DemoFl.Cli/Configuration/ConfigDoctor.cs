@@ -2,7 +2,6 @@ using System.CommandLine;
 using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
-using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;
 using DemoFl.Node.Connections;

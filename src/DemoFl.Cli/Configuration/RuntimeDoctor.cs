@@ -12,6 +12,8 @@ internal sealed class RuntimeDoctor(DataSettings data, DataOwner owner, Cancella
 {
     public const string Name = "code";
 
+    private static readonly TimeSpan QueuePatience = TimeSpan.FromMinutes(2);
+
     /// <summary>One check for each language and dataset. It throws if it fails.</summary>
     public IEnumerable<Func<Task<Finding>>> Checks()
     {
@@ -36,9 +38,16 @@ internal sealed class RuntimeDoctor(DataSettings data, DataOwner owner, Cancella
         // Without a state folder, the trial leaves the node's own untouched.
         var settings = data.CodeFor(owner, path, showsData) with { State = null };
         string runtime = settings.Name is "" ? "" : $"runtime {settings.Name}: ";
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(settings.Slurm is null ? Timeout.InfiniteTimeSpan : QueuePatience);
         try
         {
-            await TrialFunction.RunAsync(settings, isR, showsData ? path : null, cancellation);
+            await TrialFunction.RunAsync(settings, isR, showsData ? path : null, limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            string detail = $"{runtime}not tried, because the cluster has not run it within {QueuePatience.TotalMinutes} minutes.";
+            return Finding.Warn(Name, detail, "run this check again when the queue is shorter.");
         }
         catch (CodeException failure)
         {

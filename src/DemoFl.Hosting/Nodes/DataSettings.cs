@@ -50,7 +50,12 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     /// <summary>These datasets with a named runtime as their <see cref="Code"/>; null if there is none of that name.</summary>
     public DataSettings? In(string runtime) =>
-        Runtimes.FirstOrDefault(named => named.Name == runtime) is { } found ? this with { Code = found with { Hidden = Code.Hidden } } : null;
+        Runtimes.FirstOrDefault(named => named.Name == runtime) is { } found
+            ? this with
+            {
+                Code = found with { Hidden = Code.Hidden },
+            }
+            : null;
 
     /// <summary>These datasets in each runtime that has an interpreter.</summary>
     public IEnumerable<DataSettings> InEachRuntime() =>

@@ -63,6 +63,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
+            IsQueued = code?.IsQueued,
             BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
@@ -105,6 +106,12 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public void RequireApproval(JobOffer offer)
     {
         var code = OpenCode(offer);
+        if (code?.IsQueued is { } isQueued && isQueued())
+        {
+            var queued = Holdup.Queued with { IsLifted = () => !isQueued() };
+            throw new Node.NodeRefusedException($"{_name} waits for the cluster to run the job's code.") { Holdup = queued };
+        }
+
         if (code is { Packages: { } packages } && !code.Permit.Holds())
         {
             packages.Require(_name, offer);

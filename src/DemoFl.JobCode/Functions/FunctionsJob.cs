@@ -23,6 +23,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     private readonly RunningCall _running;
     private readonly FunctionsProcess? _process;
     private readonly ArgumentCheck? _check;
+    private readonly IdleWatch? _idle;
 
     private volatile bool _isClosed;
 
@@ -37,7 +38,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public FunctionsJob(FunctionsOffer job, IFunctionsConsent consent, Task idle)
     {
         _job = job;
-        _running = new RunningCall(idle, TimeProvider.System);
+        _running = new RunningCall(idle, TimeProvider.System) { OutlastsRounds = HasScheduler };
         Consent = consent;
         _check = job.Request.Rules is { } rules ? new ArgumentCheck(rules, job.Data.Handover) : null;
         if (job.Code is { } code)
@@ -51,6 +52,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                 Output = job.Rehearsal,
                 Starting = Permit.BeforeStart,
             };
+            _idle = job.Settings.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
         }
     }
 
@@ -75,6 +77,10 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public Hash256 Terms => CallBroadcast.TermsOf(Offer.Terms.CodeSha256, Offer.Terms.Plan, Offer.Brief.Dataset, Offer.Terms.Runtime);
 
     public SiteVersions Versions => _process?.Versions ?? InProcessFunctions.Versions;
+
+    public Func<bool>? IsQueued => HasScheduler ? () => _process!.IsQueued : null;
+
+    private bool HasScheduler => _job is { Code: not null, Settings.Slurm: not null };
 
     private FunctionsRequest Request => _job.Request;
 
@@ -102,11 +108,18 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public async ValueTask DisposeAsync()
     {
         _isClosed = true;
+        _idle?.Dispose();
         await _running.AbandonAsync();
         if (_process is not null)
         {
             await _process.DisposeAsync();
         }
+    }
+
+    private bool Release()
+    {
+        _process!.Stop();
+        return false;
     }
 
     private async Task<CallValue> AnswerAsync(FunctionCall call, RoundOrder order, CancellationToken abandon)
@@ -189,6 +202,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     private async Task<CallValue?> CallUninterruptedAsync(FunctionCall call, MapValue arguments, CancellationToken stop)
     {
         var labels = (call.Layout as SummedLayout)?.Labels;
+        using var use = _idle?.Use();
         for (int attempt = 1; ; attempt++)
         {
             try
@@ -200,12 +214,14 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                     stop
                 );
             }
-            catch (Exception e) when (e is CallFaultException or CodeException && attempt < MaxAttempts && _process is { IsInterrupted: true })
+            catch (Exception e) when (attempt < MaxAttempts && IsInterruption(e))
             {
                 stop.ThrowIfCancellationRequested();
             }
         }
     }
+
+    private bool IsInterruption(Exception failure) => failure is CallFaultException or CodeException && _process is { IsInterrupted: true };
 
     private async Task<ISiteFunctions> StartAsync(FunctionCall call, CancellationToken abandon)
     {
@@ -217,6 +233,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
         _process.Table = table;
         _process.Expect(call);
+        if (HasScheduler)
+        {
+            // No deadline times the wait in the queue.
+            await _process.LaunchAsync(abandon);
+        }
+
         return await WithinAsync(Request.CallDeadline + LeastTimeToLoad, LoadAsync, abandon);
 
         async Task<ISiteFunctions> LoadAsync(CancellationToken limit)

@@ -12,7 +12,9 @@ namespace DemoFl.JobCode;
 /// <param name="settings">The interpreters and the sandbox.</param>
 internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) : ISiteFunctions, IAsyncDisposable
 {
-    private const string ReplyLine = "demofl-reply";
+    public const string ReplyLine = "demofl-reply";
+    public const string RequestName = "request";
+    public const string ReplyName = "reply";
 
     /// <summary>Room for names, a traceback or the list of functions.</summary>
     private const long SpareBytes = 1 << 20;
@@ -28,6 +30,10 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
     private CodeScratch? _scratch;
     private volatile CodeProcess? _process;
+    private volatile ICodeRuntime? _runtime;
+
+    /// <summary>The first request for a process that has been launched, until it is sent.</summary>
+    private MapValue? _load;
     private volatile TaskCompletionSource _replied = new();
     private string _exchange = "";
     private long _maxReplyBytes = ReplyBytesFor(ResultLayout.MaxNumbers, FunctionCall.MaxBytes);
@@ -62,6 +68,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Whether a process lives, and has not been asked to end.</summary>
     public bool IsRunning => _process is { IsStopped: false, Exit.IsCompleted: false };
 
+    /// <inheritdoc cref="ICodeRuntime.IsQueued"/>
+    public bool IsQueued => _runtime is { IsQueued: true };
+
     /// <inheritdoc cref="CodeProcess.IsInterrupted"/>
     public bool IsInterrupted => _process is { IsInterrupted: true };
 
@@ -75,6 +84,17 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <exception cref="CodeException">The interpreter, a package or the sandbox is missing.</exception>
     /// <exception cref="CallFaultException">The code cannot be loaded.</exception>
     public async Task StartAsync(CancellationToken cancellation)
+    {
+        await LaunchAsync(cancellation);
+        if (_load is { } request)
+        {
+            _load = null;
+            await EndingOnFailureAsync(LoadAsync(request, cancellation));
+        }
+    }
+
+    /// <summary>The part of <see cref="StartAsync"/> before the code is loaded, which includes any wait for a scheduler.</summary>
+    public async Task LaunchAsync(CancellationToken cancellation)
     {
         if (IsRunning)
         {
@@ -95,16 +115,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         Versions = runner.Versions;
         Starting();
         _process = runtime.Start(command with { OnLine = OnLine });
-        try
-        {
-            var request = RunnerMessages.Load(Site, Table, runner.ShownData, IsSample);
-            Functions = await AskAsync(request, SpareBytes, RunnerMessages.FunctionsIn, cancellation);
-        }
-        catch
-        {
-            await EndAsync();
-            throw;
-        }
+        _runtime = runtime;
+        _load = RunnerMessages.Load(Site, Table, runner.ShownData, IsSample);
+        await EndingOnFailureAsync(runtime.AllocatedAsync(cancellation));
     }
 
     public async Task<CallValue?> CallAsync(
@@ -152,6 +165,22 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
     /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>
     private static long ReplyBytesFor(long numbers, long callBytes) => (9 * numbers) + (4 * callBytes) + SpareBytes;
+
+    private async Task LoadAsync(MapValue request, CancellationToken cancellation) =>
+        Functions = await AskAsync(request, SpareBytes, RunnerMessages.FunctionsIn, cancellation);
+
+    private async Task EndingOnFailureAsync(Task step)
+    {
+        try
+        {
+            await step;
+        }
+        catch
+        {
+            await EndAsync();
+            throw;
+        }
+    }
 
     private async Task EndAsync()
     {
@@ -211,7 +240,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
         // Renaming replaces a link that the code may have left, where opening the file would follow it.
         string written = $"{_exchange}.request";
-        string shown = Path.Combine(_exchange, "request");
+        string shown = Path.Combine(_exchange, RequestName);
         using (var file = new FileStream(written, FileMode.CreateNew))
         {
             ValueFormat.Write(file, request);
@@ -232,7 +261,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     private MapValue TakeReply(long maxBytes, bool isReleased)
     {
         string taken = $"{_exchange}.reply";
-        Directory.Move(Path.Combine(_exchange, "reply"), taken);
+        Directory.Move(Path.Combine(_exchange, ReplyName), taken);
         if (new FileInfo(taken) is not { LinkTarget: null, Exists: true, Length: > 0 and var length })
         {
             throw new InvalidDataException("The reply is no regular file.");

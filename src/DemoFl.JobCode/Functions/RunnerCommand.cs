@@ -50,12 +50,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<(ICodeRuntime, CodeCommand)> ForPythonAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var python = await PythonInstallation.ForFunctionsAsync(
-            settings,
-            code.Requirements,
-            UsedPackages.In(code, HasTable),
-            cancellation
-        );
+        var python = await PythonInstallation.ForFunctionsAsync(settings, code.Requirements, UsedPackages.In(code, HasTable), cancellation);
         Versions = new SiteVersions(python.Versions ?? []);
         var runtime = await OpenRuntimeAsync(python.Folders, python.Links(), cancellation);
         var command = new CodeCommand(python.Executable, ["-m", "demofl._site_functions"]) { Variables = python.Variables() };
@@ -87,5 +82,9 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     /// <summary>The interpreter has just run outside, so only the runtime itself is tried.</summary>
     private Task<ICodeRuntime> OpenRuntimeAsync(string[] interpreter, string[] links, CancellationToken cancellation) =>
-        CodeRuntimes.OpenAsync(settings, new RuntimeNeeds(interpreter, Data, folder, TrialProgram: "/bin/true") { Links = links }, cancellation);
+        CodeRuntimes.OpenAsync(
+            settings,
+            new RuntimeNeeds(interpreter, Data, folder, TrialProgram: "/bin/true") { Links = links },
+            cancellation
+        );
 }

@@ -19,6 +19,12 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
     private Task _idle = idle;
     private Computation? _current;
 
+    /// <summary>
+    /// Whether a computation goes on without a round. A site that waits for a scheduler is in no round, and two such sites would otherwise
+    /// abandon their work in turns.
+    /// </summary>
+    public bool OutlastsRounds { get; init; }
+
     /// <summary>Whether a computation is under way, and has not been abandoned.</summary>
     public bool IsBusy => Volatile.Read(ref _current) is not null;
 
@@ -67,7 +73,7 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
     {
         using var scope = _gate.EnterScope();
         computation.Rounds--;
-        if (computation is { Rounds: 0, Result.IsCompleted: false })
+        if (computation is { Rounds: 0, Result.IsCompleted: false } && !OutlastsRounds)
         {
             computation.Stop.CancelAfter(Patience);
         }

@@ -61,6 +61,9 @@ internal sealed class CodeProcess : IAsyncDisposable
     /// <summary>Whether it has ended through no fault of the code, as when its container was removed.</summary>
     public bool IsInterrupted { get; private set; }
 
+    /// <summary>The limit for which it was ended, in words; or null.</summary>
+    public string? Breach { get; private set; }
+
     public string[] Lines
     {
         get
@@ -133,7 +136,7 @@ internal sealed class CodeProcess : IAsyncDisposable
             var reading = Task.WhenAll(ReadAsync(process.StandardOutput, onLine), ReadAsync(process.StandardError, onLine));
             var input = process.StandardInput.BaseStream;
             _input.SetResult(input);
-            string? breach = WaitForEnd(process);
+            Breach = WaitForEnd(process);
             input.Close();
             if (!process.WaitForExit(grace))
             {
@@ -142,12 +145,12 @@ internal sealed class CodeProcess : IAsyncDisposable
             }
 
             Task.WaitAny([reading], OutputPatience);
-            if (breach is not null)
+            if (Breach is not null)
             {
-                Keep(breach);
+                Keep(Breach);
             }
 
-            IsInterrupted = _guard.MayBeInterrupted && process.ExitCode >= CodeGuard.Interrupted && breach is null && !IsStopped;
+            IsInterrupted = _guard.MayBeInterrupted && process.ExitCode >= CodeGuard.Interrupted && Breach is null && !IsStopped;
             return process.ExitCode;
         }
         catch (Win32Exception e)

@@ -12,6 +12,11 @@ internal static class CodeRuntimes
     /// <exception cref="CodeException">The runtime cannot start, or cannot hide a secret.</exception>
     public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
     {
+        if (settings.Slurm is not null)
+        {
+            return new SlurmRuntime(settings, needs);
+        }
+
         string? shownData = needs.HidesData ? null : needs.Data;
         ReportUnwatched(settings);
         if (settings.Sandbox == SandboxKind.None)
@@ -76,8 +81,13 @@ internal static class CodeRuntimes
     }
 
     /// <summary>Ends what a killed process of this node has left in its runtimes.</summary>
-    public static async Task RemoveLeftoversAsync(IEnumerable<CodeSettings> runtimes)
+    public static async Task RemoveLeftoversAsync(IReadOnlyList<CodeSettings> runtimes)
     {
+        foreach (var runtime in runtimes.Where(runtime => runtime.Slurm is not null).DistinctBy(runtime => runtime.Slurm!.Folder))
+        {
+            await runtime.Slurm!.RemoveLeftoversAsync(runtime.Label);
+        }
+
         foreach (var runtime in runtimes.Where(runtime => runtime.Image is not null).DistinctBy(runtime => runtime.Image!.Engine))
         {
             await new EngineCommand(runtime).RemoveLeftoversAsync();
@@ -153,7 +163,8 @@ internal static class CodeRuntimes
 
         public string Share(string folder, string target) => folder;
 
-        public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, settings, shared: []);
+        public CodeProcess Start(CodeCommand command) =>
+            CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, settings, shared: []);
     }
 }
 

@@ -27,15 +27,21 @@ internal sealed record CodeSettings
     public SandboxKind Sandbox { get; init; }
 
     /// <summary>The kind of isolation, which an approval of code covers. It is stored, so a released word never changes.</summary>
-    public string Isolation => Image is null ? $"{Sandbox}" : $"{Image.Engine}";
+    public string Isolation => (Image is null ? $"{Sandbox}" : $"{Image.Engine}") + (Slurm is null ? "" : "-Slurm");
 
     /// <summary>Whether the node's own children make namespaces, which a systemd unit may forbid.</summary>
-    public bool NeedsNamespaces => Sandbox != SandboxKind.None && Image?.Engine != ImageEngine.Docker;
+    public bool NeedsNamespaces =>
+        this switch
+        {
+            { Image: { } image } => image.Engine != ImageEngine.Docker,
+            _ => Sandbox != SandboxKind.None && Slurm is null,
+        };
 
     /// <summary>Completes "the code runs ...".</summary>
     public string Place =>
         this switch
         {
+            { Slurm: not null } => $"{(this with { Slurm = null }).Place} on your cluster",
             { Image: { } image } => $"in an image under {image.Engine}",
             { Sandbox: SandboxKind.None } => "without a sandbox",
             _ => "in a sandbox",
@@ -55,6 +61,9 @@ internal sealed record CodeSettings
     /// <summary>The image that takes the place of bubblewrap, and has the interpreters; or null.</summary>
     public CodeImage? Image { get; init; }
 
+    /// <summary>The allocation in which the sandbox or the image starts; null for this machine.</summary>
+    public SlurmSettings? Slurm { get; init; }
+
     /// <summary>Marks what this node starts outside its own processes, so that its next start can find any leftovers.</summary>
     public string Label { get; init; } = "";
 
@@ -72,7 +81,7 @@ internal sealed record CodeSettings
     /// <summary>The node's state folder, which holds the <see cref="CodeScratch"/>; null outside a node.</summary>
     public string? State { get; init; }
 
-    /// <summary>How a message names a setting: by its key if the owner has written the runtime under runtimes, or else by its flag.</summary>
+    /// <summary>Names a setting as the owner has written it: by its key under runtimes, or else by its flag.</summary>
     public string Setting(string key, string flag) => IsListed ? $"runtimes.{(Name is "" ? Jobs.RuntimeKey.Default : Name)}.{key}" : flag;
 
     /// <summary>Whether the runtime is written under the key runtimes.</summary>

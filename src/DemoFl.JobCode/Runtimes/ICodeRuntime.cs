@@ -26,6 +26,13 @@ internal interface ICodeRuntime
 
     /// <summary>Starts a process. The owner's environment variables override the command's.</summary>
     CodeProcess Start(CodeCommand command);
+
+    /// <summary>Whether the started process has been waiting for a scheduler for some seconds. Thread-safe.</summary>
+    bool IsQueued => false;
+
+    /// <summary>Waits until a scheduler has run the started process, however long that takes.</summary>
+    /// <exception cref="CodeException">It never will.</exception>
+    Task AllocatedAsync(CancellationToken cancellation) => Task.CompletedTask;
 }
 
 /// <summary>A program to start in an <see cref="ICodeRuntime"/>.</summary>
@@ -39,5 +46,6 @@ internal sealed record CodeCommand(string Program, IReadOnlyList<string> Argumen
     public TimeSpan Grace { get; init; }
 
     /// <summary>Receives each line of its output.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
     public Action<string>? OnLine { get; init; }
 }

@@ -27,7 +27,8 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
     public static bool SeesProcesses => File.Exists("/proc/thread-self/children");
 
     /// <summary>Null if there is no limit.</summary>
-    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders) => limits == new CodeLimits() ? null : new(limits, folders);
+    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders) =>
+        limits == new CodeLimits() ? null : new(limits, folders);
 
     /// <summary>The limit that the code exceeds now, in words; or null.</summary>
     public string? Breach(int root)

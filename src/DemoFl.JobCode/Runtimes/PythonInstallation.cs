@@ -15,8 +15,11 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
 
     /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
-    public static Task<PythonInstallation> RequireAsync(CodeSettings settings, IReadOnlyList<string> packages, CancellationToken cancellation) =>
-        DescribeAsync(settings, options: [], packages, used: [], cancellation);
+    public static Task<PythonInstallation> RequireAsync(
+        CodeSettings settings,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    ) => DescribeAsync(settings, options: [], packages, used: [], cancellation);
 
     /// <summary>For site functions, which need no socket.</summary>
     /// <inheritdoc cref="RequireAsync" path="/exception"/>
@@ -63,7 +66,10 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         {
             string setting = settings.Setting("python", "--code-python");
             string remedy = $"install this release's package demofl {settings.Installed}, or set {setting}";
-            throw new CodeException("its Python cannot run a job's code", $"{python} cannot run a job's code ({process.LastLine}); {remedy}");
+            throw new CodeException(
+                "its Python cannot run a job's code",
+                $"{python} cannot run a job's code ({process.LastLine}); {remedy}"
+            );
         }
 
         var found = JsonSerializer.Deserialize(json, InstallationJson.Default.PythonInstallation)!;

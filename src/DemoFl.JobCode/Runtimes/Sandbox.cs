@@ -221,7 +221,7 @@ internal sealed class Sandbox : ICodeRuntime
         }
     }
 
-    /// <summary>Stops code that forks faster than it is watched. Before Linux 5.14, the limit would count all processes of the user.</summary>
+    /// <summary>Stops code that forks faster than it is watched. Before Linux 5.14, it would count all the user's processes.</summary>
     private string ProcessLimit() =>
         Settings.Limits.Processes is { } count && Environment.OSVersion.Version >= new Version(5, 14)
             ? $"ulimit -u {count} 2>/dev/null || ulimit -p {count} 2>/dev/null; "
@@ -229,7 +229,7 @@ internal sealed class Sandbox : ICodeRuntime
 
     private bool IsShown(string path) => _shown.Exists(outer => path == outer || IsInside(path, outer));
 
-    /// <summary>The folder above a path that is a link to a shown folder, such as uv's link for a minor version of Python; or null.</summary>
+    /// <summary>The folder above a path that links to a shown one, such as uv's for a minor version of Python; or null.</summary>
     private string? AliasOfShownFolder(string path)
     {
         for (var folder = Directory.GetParent(path); folder is not null; folder = folder.Parent)
@@ -242,5 +242,4 @@ internal sealed class Sandbox : ICodeRuntime
 
         return null;
     }
-
 }

@@ -18,6 +18,9 @@ internal interface ISupervisedJob : IAsyncDisposable
     /// <summary>Whether a process or a computation is starting or running.</summary>
     bool IsRunning { get; }
 
+    /// <summary>Tells <see cref="ICodeRuntime.IsQueued"/> of its process; null if its runtime has no scheduler.</summary>
+    Func<bool>? IsQueued => null;
+
     /// <summary>Ends them without waiting. The job stays open, and starts again if its permit holds again.</summary>
     void Halt();
 }

@@ -21,6 +21,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     private readonly Lock _gate = new();
     private readonly CodeSite _site;
+    private readonly IdleWatch? _idle;
     private readonly List<string> _messages = [];
 
     /// <summary>The current or last process's whole life. It never faults.</summary>
@@ -52,6 +53,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     )
     {
         _site = site;
+        _idle = site.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
         Offer = offer;
         Terms = terms;
         Permit = permitOf(this);
@@ -73,6 +75,8 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         Path.GetDirectoryName(_site.EarlierState) is { } earlier ? [Folder.FullName, earlier] : [Folder.FullName];
 
     public bool IsRunning => !_running.IsCompleted;
+
+    public Func<bool>? IsQueued => _site.Slurm is null ? null : () => _site.IsQueued;
 
     private CodeJobFolder Folder => Terms.Folder;
 
@@ -100,16 +104,21 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         var start = StartAsync();
         if (start is not { IsCompleted: true, Result: null })
         {
-            var holdup = new Holdup("it is starting the job's code", HoldKind.Loading) { IsLifted = () => start.IsCompleted };
+            var holdup = new Holdup("it is starting the job's code", HoldKind.Loading)
+            {
+                IsLifted = () => start.IsCompleted || _site.IsQueued,
+            };
             string news = $"{Terms.Node} starts the approved code {Terms.Code.Hash}.";
             throw new NodeRefusedException(news) { Holdup = holdup };
         }
     }
 
+    public IDisposable? Use() => _idle?.Use();
+
     public async Task RequireRunningAsync(CancellationToken cancellation)
     {
         Permit.Require();
-        if (_process is { Exit.IsCompleted: true })
+        if (_process is { Exit.IsCompleted: true } or { IsStopped: true })
         {
             await _running.WaitAsync(cancellation);
         }
@@ -175,6 +184,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             running = _running;
         }
 
+        _idle?.Dispose();
         Halt();
         NoteResult();
         await running;
@@ -213,11 +223,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
             await using var process = await _site.StartAsync(Terms.Code, BeforeStart, halt);
             _process = process;
-            if (!await _site.ListensAsync(process, halt))
-            {
-                throw new CodeException(Failed, Report(process));
-            }
-
+            await RequireListeningAsync(process, halt);
             _failure = null;
             start.SetResult(null);
             await process.Exit.WaitAsync(halt);
@@ -238,6 +244,27 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             _failure = new Failure(cause, TimeProvider.System.GetTimestamp());
             start.TrySetResult(cause);
         }
+    }
+
+    private async Task RequireListeningAsync(CodeProcess process, CancellationToken halt)
+    {
+        using var use = Use();
+        if (!await _site.ListensAsync(process, halt))
+        {
+            throw new CodeException(Failed, Report(process));
+        }
+    }
+
+    /// <summary>Doubles the patience, or two sites could give their allocations back in turns, and never meet in a round.</summary>
+    private bool Release()
+    {
+        if (_process is not { IsStopped: false, Exit.IsCompleted: false } process)
+        {
+            return false;
+        }
+
+        _ = process.DisposeAsync().AsTask();
+        return true;
     }
 
     private void NoteResult() => Folder.NoteResult(Trainer.LastModel);

@@ -13,8 +13,8 @@ namespace DemoFl.JobCode;
 internal sealed class CodeSite(CodeSettings settings, string data, string folder) : IDisposable
 {
     public const string StateName = "state";
+    public const string SocketName = "trainer.sock";
 
-    private const string SocketName = "trainer.sock";
     private const string StartName = "start.safetensors";
     private const string SharedMemory = "/dev/shm";
 
@@ -28,6 +28,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     /// <summary>Holds the handed-over table.</summary>
     private CodeScratch? _scratch;
+
+    /// <summary>That of the last start.</summary>
+    private volatile ICodeRuntime? _runtime;
 
     /// <summary>The trainer's address, which is the same after every start.</summary>
     public string Address => $"unix:{Path.Combine(_private, SocketName)}";
@@ -53,10 +56,17 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>In a rehearsed evaluation: the state folders of earlier runs, by the hashes of their final models.</summary>
     public Dictionary<string, string> StatesOfModels { get; init; } = [];
 
+    /// <inheritdoc cref="CodeSettings.Slurm"/>
+    public SlurmSettings? Slurm => settings.Slurm;
+
+    /// <inheritdoc cref="ICodeRuntime.IsQueued"/>
+    public bool IsQueued => _runtime is { IsQueued: true };
+
     private string Exchange => Path.Combine(_private, "out");
 
     /// <summary>Whether the sandbox keeps this machine's GPUs from the code.</summary>
-    public bool HidesGpus => settings.Sandbox != SandboxKind.None && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
+    public bool HidesGpus =>
+        settings is { Sandbox: not SandboxKind.None, Slurm: null } && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
 
     public PackageCheck PackagesOf(CodeArchive code) => new(settings, code, hasTable: Table is not null);
 
@@ -98,12 +108,14 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
             OnLine = Rehearsal,
         };
         starting();
+        _runtime = runtime;
         return runtime.Start(command);
     }
 
     /// <summary>Waits until the trainer listens at <see cref="Address"/>. Returns false if it has failed instead.</summary>
     public async Task<bool> ListensAsync(CodeProcess process, CancellationToken cancellation)
     {
+        await _runtime!.AllocatedAsync(cancellation);
         while (!File.Exists(Path.Combine(Exchange, SocketName)))
         {
             if (process.Exit.IsCompleted)
@@ -210,9 +222,13 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private async Task<ICodeRuntime> OpenRuntimeAsync(PythonInstallation python, CancellationToken cancellation)
     {
-        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable) { HidesData = Table is not null, Links = python.Links() };
+        var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable)
+        {
+            HidesData = Table is not null,
+            Links = python.Links(),
+        };
         var runtime = await CodeRuntimes.OpenAsync(settings, needs, cancellation);
-        bool needsWindows = runtime.IsConfined && Rehearsal is null && !Directory.Exists(WindowFolder);
+        bool needsWindows = runtime.IsConfined && Slurm is null && Rehearsal is null && !Directory.Exists(WindowFolder);
         if (OperatingSystem.IsLinux() && needsWindows && Directory.Exists(SharedMemory))
         {
             const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -224,7 +240,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private async Task<SandboxDevices?> ProbeDevicesAsync(ICodeRuntime runtime, PythonInstallation python, CancellationToken cancellation)
     {
-        if (!runtime.IsConfined || settings.Devices is [])
+        if (!runtime.IsConfined || settings.Devices is [] || Slurm is not null)
         {
             return null;
         }

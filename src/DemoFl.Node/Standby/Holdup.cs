@@ -14,6 +14,8 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
         MayPass = true,
     };
 
+    public static readonly Holdup Queued = new("it waits in its cluster's queue", HoldKind.Loading) { IsQueued = true };
+
     public static readonly Holdup NoCode = new("its owner has not opted in to a job's code for this dataset");
 
     public static readonly Holdup Unfit = new(
@@ -25,6 +27,9 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 
     /// <summary>Whether the cause lies in the data or the trainer, so that the node tries again from time to time.</summary>
     public bool MayPass { get; init; }
+
+    /// <summary>Whether the job's code waits for the site's scheduler, which no deadline of the job times.</summary>
+    public bool IsQueued { get; private init; }
 
     /// <summary>Polled until it is true; the node then looks at the job again.</summary>
     public Func<bool>? IsLifted { get; init; }

@@ -77,6 +77,9 @@ internal sealed record JobData(
     /// <summary>The rules for the sites of code that is handed a table; null for other jobs.</summary>
     public Owner.CodeSites? CodeSites { get; init; }
 
+    /// <summary>Whether a round would have to wait for the site's scheduler. The node then leaves the run; null if it has none.</summary>
+    public Func<bool>? IsQueued { get; init; }
+
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
 

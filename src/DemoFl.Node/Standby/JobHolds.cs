@@ -77,6 +77,6 @@ internal sealed class JobHolds
 
     private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection)
     {
-        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told);
+        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told, Holdup.IsQueued);
     }
 }

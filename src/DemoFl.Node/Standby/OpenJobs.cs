@@ -32,7 +32,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
         node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
-        node = node with { AcceptsUnsignedCode = data.AcceptsUnsignedCode, BeforeVector = data.BeforeVector };
+        node = node with { AcceptsUnsignedCode = data.AcceptsUnsignedCode, BeforeVector = data.BeforeVector, IsQueued = data.IsQueued };
         return owner.ApprovesJobs || offer.Declaration.NeedsApproval ? Confined(node, offer) : node;
     }
 

@@ -224,6 +224,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
+        using var use = Process?.Use();
         await (Process?.RequireRunningAsync(cancellation) ?? Task.CompletedTask);
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";

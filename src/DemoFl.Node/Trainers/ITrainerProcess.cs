@@ -6,6 +6,9 @@ internal interface ITrainerProcess
     /// <summary>A folder in memory for the windows of a <see cref="SharedExchange"/>; null if the process can see the node's.</summary>
     string? WindowFolder { get; }
 
+    /// <summary>Marks the process as at work until the result is disposed of; null if it never ends for being idle.</summary>
+    IDisposable? Use() => null;
+
     /// <summary>Waits until the process serves, and starts it again if it has ended.</summary>
     /// <exception cref="TrainerException">It does not start.</exception>
     /// <exception cref="Learning.NoAnswerException">The owner no longer allows it.</exception>

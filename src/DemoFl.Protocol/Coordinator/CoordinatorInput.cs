@@ -123,6 +123,9 @@ public abstract partial record CoordinatorInput
     /// <param name="Patience">The longest wait, from the moment at which enough nodes are there; null for no limit.</param>
     public sealed record SitesExpected(ValueList<string> Names, TimeSpan? Patience) : CoordinatorInput;
 
+    /// <summary>Whether a site's code waits for its scheduler. While one does, the absence of parties is not timed.</summary>
+    internal sealed record SiteQueued(bool IsQueued) : CoordinatorInput;
+
     /// <summary>The next step of a run that awaits it. Ignored unless <see cref="CoordinatorMachine.AwaitsQuestion"/> holds.</summary>
     internal sealed record QuestionPosed(NextStep Next) : CoordinatorInput;
 

@@ -161,6 +161,9 @@ public sealed class CoordinatorMachine
                 _stop.Ask(m.Patience, now);
                 _stop.Reason = m.Reason;
                 break;
+            case CoordinatorInput.SiteQueued m:
+                _run.HasQueuedSite = m.IsQueued;
+                break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;
                 break;

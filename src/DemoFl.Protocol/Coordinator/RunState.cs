@@ -87,6 +87,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>The time from which an outage at required parties ends the run, or null.</summary>
     public TimeSpan? OutageDeadline => Backoff.OutageSince + NextQuestion?.Without?.Patience;
 
+    /// <inheritdoc cref="CoordinatorInput.SiteQueued"/>
+    public bool HasQueuedSite { get; set; }
+
     /// <summary>Stops waiting for named parties or the final evaluation in time: asks something else, or returns the outcome.</summary>
     public NextStep.End? AbandonedBy(Func<NodeId, bool> isThere, bool hasEnoughNodes, Membership members, TimeSpan now)
     {
@@ -100,7 +103,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var (isWaiting, instead) = IfSkipped is NextStep.End end
             ? (!hasEnoughNodes || !Missing(isThere).IsEmpty, new Abandonment(patience, end))
             : (!Missing(isThere).IsEmpty || !Awaited(members).IsEmpty, Question.Without);
-        if (_absence.Watch(isWaiting, instead, now) is not { } then)
+        if (_absence.Watch(isWaiting && !HasQueuedSite, instead, now) is not { } then)
         {
             return null;
         }

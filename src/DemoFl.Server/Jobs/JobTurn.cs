@@ -189,7 +189,17 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool hasFixedParties = run.WaitsForParties && wait.Lack is CoordinatorEvent.WaitingForParties;
         string untimed = hasFixedParties && run.Contacts.IsEmpty ? "party-deadline counts once a node has joined" : NoDeadline;
         account = account with { GatherDeadline = GatherDeadline(run), WithoutDeadline = isBlocked ? untimed : null };
-        return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = isBlocked };
+        if (Array.Exists(account.Sites, site => site.Cause == JobWait.Queued))
+        {
+            account = account with { GatherDeadline = null, WithoutDeadline = "no deadline counts meanwhile" };
+        }
+
+        return state with
+        {
+            Wait = account,
+            Deadline = account.GatherDeadline,
+            IsBlocked = isBlocked,
+        };
     }
 
     private TurnState AwaitingKeys(TurnState state, LiveRun run, CoordinatorWait wait, JobWait[] doubts)

@@ -11,6 +11,7 @@ internal sealed record JobWait(string Site, string Cause, string Reason)
     public const string Refused = "refused";
     public const string Approval = "approval";
     public const string Loading = "loading";
+    public const string Queued = "queued";
     public const string Roster = "roster";
     public const string Trainer = "trainer";
     public const string NodeDisk = "node_disk";

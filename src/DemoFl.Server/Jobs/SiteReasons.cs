@@ -62,7 +62,7 @@ internal sealed class SiteReasons(QueuedJob record, KnownSites sites, CurrentRun
         hold.Kind switch
         {
             HoldKind.Approval => JobWait.Approval,
-            HoldKind.Loading => JobWait.Loading,
+            HoldKind.Loading => hold.Queued ? JobWait.Queued : JobWait.Loading,
             _ => JobWait.Refused,
         };
 }

@@ -101,21 +101,31 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         }
     }
 
-    /// <summary>Tells the coordinator of <see cref="Expected"/>: at once, and then at each change until it is cancelled.</summary>
+    /// <summary>Tells the coordinator of <see cref="Expected"/> and of queued sites, at each change until it is cancelled.</summary>
     public async Task ReportAsync(Func<CoordinatorInput, ValueTask> post, TimeProvider clock, CancellationToken cancellation)
     {
         var patience = AwaitsReturn ? ReturnPatience : Patience;
         string[] reported = [];
-        while ((NeedsAll || WaitsBriefly || AwaitsReturn) && !cancellation.IsCancellationRequested)
+        bool wasQueued = false;
+        bool expectsSites = NeedsAll || WaitsBriefly || AwaitsReturn;
+        while ((expectsSites || job.Description.Code is not null) && !cancellation.IsCancellationRequested)
         {
             var change = presence.Change;
-            string[] expected = Expected;
-            if (!expected.SequenceEqual(reported))
+            bool isQueued = Holds.Any(hold => hold.Value.Queued);
+            if (isQueued != wasQueued)
             {
-                reported = expected;
-                await post(new CoordinatorInput.SitesExpected(new ValueList<string>(expected), NeedsAll ? null : patience));
+                await post(new CoordinatorInput.SiteQueued(isQueued));
             }
 
+            string[] expected = expectsSites ? Expected : [];
+            if (!expected.SequenceEqual(reported) || (AwaitsReturn && isQueued != wasQueued))
+            {
+                reported = expected;
+                bool isUntimed = NeedsAll || (AwaitsReturn && isQueued);
+                await post(new CoordinatorInput.SitesExpected(new ValueList<string>(expected), isUntimed ? null : patience));
+            }
+
+            wasQueued = isQueued;
             await Task.WhenAny(change, Task.Delay(RosterInterval, clock, cancellation));
         }
     }

@@ -37,7 +37,7 @@ internal static class MetricsPage
         ["demofl.jobs"] = "`demofl.job.state`: waiting, running, stalled, succeeded, failed, stopped",
         ["demofl.job.waits"] =
             "`demofl.job`; `demofl.site`; `demofl.cause`: offline, not_joined, refused, approval, "
-            + "loading, roster, trainer, node_disk, server_disk",
+            + "loading, queued, roster, trainer, node_disk, server_disk",
         ["demofl.servers"] = "`demofl.server.state`: reached, missing",
         ["demofl.node.rounds"] = "`demofl.outcome`: committed, aborted, declined",
         ["demofl.node.step.duration"] = "`demofl.step`: fetch, train, mask, send, sum; `error.type` on failure",

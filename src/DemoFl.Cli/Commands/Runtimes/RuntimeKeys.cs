@@ -10,16 +10,18 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
 {
     private const string VariablePrefix = "env.";
 
-    private static readonly string[] Known = ["python", "rscript", "launcher", "env", "sandbox", "folders", "devices", "memory", "processes", "scratch", "image", "engine"];
+    private const string KnownKeys =
+        "python, rscript, launcher, env, sandbox, folders, devices, memory, processes, scratch, image, engine, "
+        + "slurm.folder, slurm.partition, slurm.account, slurm.gres, slurm.cpus, slurm.time, slurm.idle";
 
     private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
 
     /// <exception cref="CliException">A key is unknown or malformed, or contradicts another.</exception>
     public CodeSettings Read()
     {
-        if (_values.FirstOrDefault(key => !Known.Contains(key.Key) && !IsVariable(key.Key)) is { } unknown)
+        if (_values.FirstOrDefault(key => !KnownKeys.Split(", ").Contains(key.Key) && !IsVariable(key.Key)) is { } unknown)
         {
-            throw Error(unknown.Key, $"is no key of a runtime. Use one of {string.Join(", ", Known)}");
+            throw Error(unknown.Key, $"is no key of a runtime. Use one of {KnownKeys}");
         }
 
         var settings = new CodeSettings
@@ -27,6 +29,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             Name = name == RuntimeKey.Default ? "" : name,
             IsListed = true,
             Image = Image(),
+            Slurm = Slurm(),
             Python = Text("python"),
             Rscript = Text("rscript"),
             Launcher = Text("launcher") ?? "",
@@ -34,7 +37,12 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             Sandbox = Choice<SandboxKind>("sandbox") ?? SandboxKind.Bubblewrap,
             Folders = Paths("folders"),
             Devices = Paths("devices"),
-            Limits = new CodeLimits { Memory = Size("memory"), Processes = Count("processes"), Scratch = Size("scratch") },
+            Limits = new CodeLimits
+            {
+                Memory = Size("memory"),
+                Processes = Count("processes"),
+                Scratch = Size("scratch"),
+            },
         };
         RequireConsistent(settings);
         return settings;
@@ -52,6 +60,16 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
         if (settings.Image is not null && _values.Contains("sandbox"))
         {
             throw Error("sandbox", "is set, and the image isolates the code. Leave it out");
+        }
+
+        if (settings is { Slurm: not null, Sandbox: SandboxKind.None })
+        {
+            throw Error("sandbox", "is none, and under Slurm the code needs a sandbox or an image. Leave it out");
+        }
+
+        if (settings is { Slurm: not null, Image.Engine: not ImageEngine.Apptainer })
+        {
+            throw Error("engine", "would start its containers outside Slurm's allocation. Use apptainer");
         }
 
         if (settings.Python is null)
@@ -85,6 +103,33 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
         return new CodeImage(engine, engine == ImageEngine.Apptainer ? Path.GetFullPath(image) : image, pinned.Groups["digest"].Value);
     }
 
+    private SlurmSettings? Slurm()
+    {
+        if (!_values.Any(key => key.Key.StartsWith("slurm.", StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        string folder = Text("slurm.folder") ?? throw Error("slurm.folder", "is missing. Name a folder that the compute nodes share");
+        return new SlurmSettings(Path.GetFullPath(folder), Hosting.Processes.ChildProcess.Program)
+        {
+            Partition = Text("slurm.partition"),
+            Account = Text("slurm.account"),
+            Gres = Text("slurm.gres"),
+            Cpus = Count("slurm.cpus"),
+            Time = Duration("slurm.time"),
+            Idle = Duration("slurm.idle") ?? SlurmSettings.DefaultIdle,
+        };
+    }
+
+    private TimeSpan? Duration(string key) =>
+        Text(key) switch
+        {
+            null => null,
+            var text when DurationText.TryParse(text, out var duration) && duration > TimeSpan.Zero => duration,
+            var text => throw Error(key, $"is '{text}'. Use a duration such as 10m or 8h"),
+        };
+
     private void RefuseAny(string[] keys, string missing)
     {
         if (Array.Find(keys, _values.Contains) is { } given)
@@ -109,7 +154,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
         };
 
     private string[] Paths(string key) =>
-        _values[key].Contains("") ? throw Error(key, "needs paths. Correct it") : [.. _values[key].Select(path => Path.GetFullPath(path))];
+        _values[key].Contains("") ? throw Error(key, "needs paths. Correct it") : [.. _values[key].Select(Path.GetFullPath)];
 
     private int? Count(string key) =>
         Text(key) switch

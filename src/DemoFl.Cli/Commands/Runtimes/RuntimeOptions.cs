@@ -13,8 +13,8 @@ internal sealed class RuntimeOptions
         new MapOption("--runtimes", Resolve)
         {
             IsNested = true,
-            HelpName = "NAME.KEY=VALUE",
-            Description = "A setting of a runtime that a job can choose for its code, such as statistics.rscript=Rscript (repeatable).",
+            HelpName = "KEY=VALUE",
+            Description = "A setting of a named runtime, which a job can choose for its code, as in statistics.rscript=Rscript (repeatable).",
             DefaultValueFactory = _ => [],
         };
 
@@ -52,33 +52,42 @@ internal sealed class RuntimeOptions
     }
 
     /// <summary>The message never quotes a value, which may be a secret.</summary>
-    private static RuntimeEntry EntryOf(string text)
-    {
-        if (text.Split('=', 2) is [var path, var value] && path.Split('.', 2) is [var name, var key] && RuntimeKey.IsName(name))
-        {
-            return new RuntimeEntry(name, key, value);
-        }
-
-        throw new CliException($"--runtimes is not NAME.KEY=VALUE. A runtime's name has {RuntimeKey.NameRule}.");
-    }
+    private static RuntimeEntry EntryOf(string text) =>
+        RuntimeEntry.Find(text)
+        ?? throw new CliException($"--runtimes is not NAME.KEY=VALUE. A runtime's name has {RuntimeKey.NameRule}.");
 
     private static string Resolve(string text, string folder)
     {
-        if (text.Split('=', 2) is not [var path, not "" and var value] || path.Split('.', 2) is not [_, var key])
+        if (RuntimeEntry.Find(text) is not { Value: not "" and var value } entry)
         {
             return text;
         }
 
-        return key switch
+        string resolved = entry.Key switch
         {
-            "python" or "rscript" => $"{path}={ValuePaths.Program(value, folder)}",
-            "image" when value.Split('@') is [var file, var digest] && Path.GetExtension(file) == ".sif" =>
-                $"{path}={ValuePaths.File(file, folder)}@{digest}",
-            "folders" or "devices" => $"{path}={ValuePaths.File(value, folder)}",
-            _ => text,
+            "python" or "rscript" => ValuePaths.Program(value, folder),
+            "folders" or "devices" or "slurm.folder" => ValuePaths.File(value, folder),
+            "image" => ResolveImage(value, folder),
+            _ => value,
         };
+        return $"{entry.Runtime}.{entry.Key}={resolved}";
     }
+
+    private static string ResolveImage(string image, string folder) =>
+        image.Split('@') is [var file, var digest] && Path.GetExtension(file) == ".sif" ? $"{ValuePaths.File(file, folder)}@{digest}" : image;
 }
 
 /// <summary>One value of one runtime's key.</summary>
-internal sealed record RuntimeEntry(string Runtime, string Key, string Value);
+internal sealed record RuntimeEntry(string Runtime, string Key, string Value)
+{
+    /// <summary>Null unless the text is NAME.KEY=VALUE.</summary>
+    public static RuntimeEntry? Find(string text)
+    {
+        if (text.Split('=', 2) is not [var path, var value])
+        {
+            return null;
+        }
+
+        return path.Split('.', 2) is [var name, var key] && RuntimeKey.IsName(name) ? new(name, key, value) : null;
+    }
+}

@@ -101,7 +101,12 @@ internal sealed class Container : ICodeRuntime
 
         // Only Apptainer's processes descend from the node. The other engines limit theirs by a control group.
         var limits = _settings.Image!.Engine == ImageEngine.Apptainer ? _settings.Limits : new() { Scratch = _settings.Limits.Scratch };
-        var guard = new CodeGuard { Watch = LimitWatch.For(limits, [.. _shared, work]), MayBeInterrupted = true, Ended = CleanUp };
+        var guard = new CodeGuard
+        {
+            Watch = LimitWatch.For(limits, [.. _shared, work]),
+            MayBeInterrupted = true,
+            Ended = CleanUp,
+        };
         return new CodeProcess(start, Grace, command.OnLine, guard);
 
         void CleanUp(int exitCode)

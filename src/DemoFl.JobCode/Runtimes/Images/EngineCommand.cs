@@ -9,16 +9,24 @@ internal sealed class EngineCommand(CodeSettings settings)
     private const string LabelName = "demofl.node";
 
     private const string OfDaemons =
-        "run --rm --interactive --pull=never --network=none --hostname=localhost --read-only --cap-drop=ALL --log-driver=none "
-        + "--security-opt=no-new-privileges --security-opt=label=disable --no-healthcheck --stop-timeout=0 --workdir=/ --entrypoint=/bin/sh";
+        "run --rm --interactive --pull=never --network=none --hostname=localhost --read-only --cap-drop=ALL --log-driver=none --workdir=/ "
+        + "--security-opt=no-new-privileges --security-opt=label=disable --no-healthcheck --stop-timeout=0 --entrypoint=/bin/sh";
 
     /// <summary>Without privileges, the container's root is the node's user.</summary>
     private const string OfPodman = "--user=0:0 --read-only-tmpfs=false --image-volume=ignore --http-proxy=false";
 
-    private const string OfApptainer = "--silent exec --containall --no-privs --net --network=none --no-mount=hostfs,bind-paths,cwd --pwd=/";
+    private const string OfApptainer =
+        "--silent exec --containall --no-privs --net --network=none --no-mount=hostfs,bind-paths,cwd --pwd=/";
 
     /// <summary>Under Apptainer, root's code could otherwise change the kernel's settings.</summary>
-    private static readonly string[] KernelPaths = ["/proc/sys", "/proc/sysrq-trigger", "/proc/irq", "/proc/bus", "/sys/devices/system/cpu"];
+    private static readonly string[] KernelPaths =
+    [
+        "/proc/sys",
+        "/proc/sysrq-trigger",
+        "/proc/irq",
+        "/proc/bus",
+        "/sys/devices/system/cpu",
+    ];
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
@@ -38,9 +46,12 @@ internal sealed class EngineCommand(CodeSettings settings)
     /// <param name="work">An empty private folder, for Apptainer's temporary folders.</param>
     public ProcessStartInfo Run(string name, IEnumerable<string> mounts, string script, string work)
     {
-        var start = _image.Engine == ImageEngine.Apptainer
-            ? Command([.. ApptainerOptions(work), .. mounts, _image.Reference, "/bin/sh", script])
-            : Command([.. DaemonOptions(name), .. mounts, _image.Reference, script]);
+        bool isApptainer = _image.Engine == ImageEngine.Apptainer;
+        var options = isApptainer ? ApptainerOptions(work) : DaemonOptions(name);
+
+        // The other engines have the shell as their entry point.
+        string[] program = isApptainer ? ["/bin/sh", script] : [script];
+        var start = Command([.. options, .. mounts, _image.Reference, .. program]);
 
         // These would add mounts or variables.
         string[] additions = ["APPTAINER_BIND", "APPTAINER_MOUNT", "APPTAINERENV_", "SINGULARITY"];

@@ -1,4 +1,4 @@
-"""A service whose sites run a job's code in different kinds of runtime, with the real engines. The tests share the service."""
+"""A service whose sites run a job's code in different kinds of runtime, with the real engines and Slurm. The tests share the service."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ import pytest
 from runtime_sites import RuntimeSites, obstacle
 
 pytestmark = pytest.mark.skipif(obstacle() is not None, reason=obstacle() or "")
-SCENARIOS = [scenarios.doctor, scenarios.results, scenarios.training, scenarios.leftovers, scenarios.faults]
+SCENARIOS = [
+    scenarios.doctor, scenarios.results, scenarios.training, scenarios.leftovers, scenarios.queue, scenarios.killed_in_queue,
+    scenarios.faults,
+]
 
 
 @pytest.fixture(scope="module")

@@ -4,7 +4,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Code;
 
-/// <summary>Each function takes a bounded amount, and then keeps it until it is ended, so that no outcome depends on the watch's pace.</summary>
+/// <summary>Each function keeps a bounded amount until it is ended, so that no outcome depends on the watch's pace.</summary>
 public sealed class LimitTests : RuntimeFolderTests
 {
     private const string Sites = """

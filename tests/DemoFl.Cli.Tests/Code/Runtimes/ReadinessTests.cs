@@ -66,7 +66,13 @@ public sealed class ReadinessTests : RuntimeFolderTests
         Link("renv/rare", Folder["cache/rare/1.0/rare"]);
         Write("code/sites.R", "stopifnot(utils::packageVersion('rare') == '1.0')");
 
-        await LoadAsync(new CodeSettings { Rscript = "Rscript", Variables = new Dictionary<string, string> { ["R_LIBS"] = Folder["renv"] } });
+        await LoadAsync(
+            new CodeSettings
+            {
+                Rscript = "Rscript",
+                Variables = new Dictionary<string, string> { ["R_LIBS"] = Folder["renv"] },
+            }
+        );
     }
 
     private static string UserLibrary => $"lib/{Path.GetFileName(Links.RealPath(CodeProcess.Find(Interpreter.Path)))}/site-packages";

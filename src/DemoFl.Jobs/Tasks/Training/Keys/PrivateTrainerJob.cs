@@ -17,12 +17,12 @@ internal static class PrivateTrainerJob
     public static bool Samples(JobValues values) => values is { Model: TrainingPlan.ExternalModel, Unit: PrivacyUnit.Record };
 
     /// <summary>Whether a key applies here although it does not with a built-in model under an epsilon.</summary>
-    public static bool Uses(string key, JobValues values) =>
-        values.Model == TrainingPlan.ExternalModel
-        && (
-            key is "server-optimizer" or "server-lr" or "config" or CodeKey.Key or RuntimeKey.Key
-            || (values.Unit == PrivacyUnit.Owner && key is "epochs" or "batch" or "momentum" or "weight-decay" or "proximal")
-        );
+    public static bool Uses(string key, JobValues values)
+    {
+        bool isOfAnyUnit = key is "server-optimizer" or "server-lr" or "config" or CodeKey.Key or RuntimeKey.Key;
+        bool isOfOwners = key is "epochs" or "batch" or "momentum" or "weight-decay" or "proximal";
+        return values.Model == TrainingPlan.ExternalModel && (isOfAnyUnit || (values.Unit == PrivacyUnit.Owner && isOfOwners));
+    }
 
     /// <summary>The defaults of each privacy unit, given the variant of all jobs with an epsilon.</summary>
     public static JobVariant[] VariantsOf(JobVariant isPrivate) =>

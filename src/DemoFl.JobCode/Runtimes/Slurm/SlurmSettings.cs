@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using DemoFl.Coordinator.Storage;
+
+namespace DemoFl.JobCode;
+
+/// <summary>The allocation in which a runtime's code runs. A null value leaves the choice to the cluster.</summary>
+/// <param name="Folder">A folder that the node and the compute nodes share.</param>
+/// <param name="Program">The words that start this program, here and on the compute nodes.</param>
+internal sealed record SlurmSettings(string Folder, string[] Program)
+{
+    public static readonly TimeSpan DefaultIdle = TimeSpan.FromMinutes(5);
+
+    /// <summary>Room for the agent, and for the values that it passes on.</summary>
+    private const long AgentMebibytes = 256;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    public string? Partition { get; init; }
+
+    public string? Account { get; init; }
+
+    public string? Gres { get; init; }
+
+    public int? Cpus { get; init; }
+
+    public TimeSpan? Time { get; init; }
+
+    /// <summary>The time without work after which a job gives its allocation back.</summary>
+    public TimeSpan Idle { get; init; } = DefaultIdle;
+
+    /// <summary>Makes the private folder of one allocation.</summary>
+    public string CreateFolder(string label)
+    {
+        string ofNode = PrivateFolder.Create(Path.Combine(Folder, NameOf(label))).FullName;
+        return PrivateFolder.Create(Path.Combine(ofNode, $"{Guid.NewGuid():N}")).FullName;
+    }
+
+    /// <summary>Asks for an allocation, and starts the agent in it. The node's other variables could be secrets, and stay here.</summary>
+    public ProcessStartInfo Command(string label, long? memory, string folder)
+    {
+        (string Option, object? Value)[] chosen =
+        [
+            ("partition", Partition),
+            ("account", Account),
+            ("gres", Gres),
+            ("cpus-per-task", Cpus),
+            ("time", Time is { } time ? (long)Math.Ceiling(time.TotalMinutes) : null),
+            ("mem", (memory >> 20) + AgentMebibytes),
+        ];
+        var options = chosen.Where(option => option.Value is not null).Select(option => $"--{option.Option}={option.Value}");
+        string[] common = [$"--job-name={NameOf(label)}", "--nodes=1", "--ntasks=1", "--chdir=/", "--export=PATH,HOME,DOTNET_ROOT"];
+        var start = StartInfo.Of(CodeProcess.Find("srun"), [.. common, .. options, .. Program, SlurmAgent.Word, folder]);
+
+        // A node that itself runs in an allocation would otherwise get a step of that one.
+        start.Environment.Remove("SLURM_JOB_ID");
+        start.Environment.Remove("SLURM_JOBID");
+        return start;
+    }
+
+    /// <summary>Cancels the allocations that an earlier process of this node has left, and deletes their folders.</summary>
+    public async Task RemoveLeftoversAsync(string label)
+    {
+        var cancel = StartInfo.Of(CodeProcess.Find("scancel"), [$"--name={NameOf(label)}", $"--user={Environment.UserName}"]);
+        await CodeProcess.OutputOfAsync(cancel, Patience);
+        CodeFolders.Remove(Path.Combine(Folder, NameOf(label)));
+    }
+
+    private static string NameOf(string label) => $"demofl-{label}";
+}
