@@ -45,6 +45,7 @@ internal static class JobAnnouncement
             Plan = job.Description.Plan,
             Project = job.Description.Project,
             CodeSha256 = job.Description.Code?.Hash ?? "",
+            Runtime = job.Description.Runtime,
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
             HybridOnly = job.Rules.HybridKeys,
             FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,

@@ -26,6 +26,7 @@ internal static class LaterKeys
         ["readers"] = "auto",
         ["released"] = "none",
         ["released-rows"] = "100",
+        ["runtime"] = "default",
         ["settle-after"] = "none",
         ["text-columns"] = "none",
         ["two-sites"] = "false",

@@ -77,6 +77,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             BeforeAnswer = BeforeAnswer,
             ChargeProject = (current, order, answer) => Consent.Projects.Release(current, Consent, order, answer),
+            IsQueued = code?.IsQueued,
             BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
@@ -120,6 +121,17 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     {
         Consent.Projects.RequireToJoin(offer, Consent);
         var code = OpenCode(offer);
+        if (code?.IsQueued is { } isQueued && isQueued())
+        {
+            var queued = Holdup.Queued with { IsLifted = () => !isQueued() };
+            throw new Node.NodeRefusedException($"{_name} waits for the cluster to run the job's code.") { Holdup = queued };
+        }
+
+        if (code is { Packages: { } packages } && !code.Permit.Holds())
+        {
+            packages.Require(_name, offer);
+        }
+
         if (code is FunctionsJob functions)
         {
             functions.Consent.RequireToJoin();

@@ -13,6 +13,9 @@ namespace DemoFl.JobCode;
 /// </summary>
 internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 {
+    /// <summary>A call that is interrupted this often most likely cannot finish in its runtime.</summary>
+    private const int MaxAttempts = 5;
+
     /// <summary>A short call-deadline must still leave time to start the interpreter and load the code.</summary>
     private static readonly TimeSpan LeastTimeToLoad = TimeSpan.FromMinutes(2);
 
@@ -20,6 +23,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     private readonly RunningCall _running;
     private readonly FunctionsProcess? _process;
     private readonly ArgumentCheck? _check;
+    private readonly IdleWatch? _idle;
 
     private volatile bool _isClosed;
 
@@ -34,11 +38,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public FunctionsJob(FunctionsOffer job, IFunctionsConsent consent, Task idle)
     {
         _job = job;
-        _running = new RunningCall(idle, TimeProvider.System);
+        _running = new RunningCall(idle, TimeProvider.System) { OutlastsRounds = HasScheduler };
         Consent = consent;
         _check = job.Request.Rules is { } rules ? new ArgumentCheck(rules, job.Data.Handover) : null;
         if (job.Code is { } code)
         {
+            Packages = new PackageCheck(job.Settings, code, HasTable);
             _process = new FunctionsProcess(code, job.Settings)
             {
                 Site = job.Site,
@@ -47,12 +52,15 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                 Output = job.Rehearsal,
                 Starting = Permit.BeforeStart,
             };
+            _idle = job.Settings.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
         }
     }
 
     public IFunctionsConsent Consent { get; }
 
     public CodePermit Permit => Consent.Permit;
+
+    public PackageCheck? Packages { get; }
 
     /// <inheritdoc cref="FunctionsOffer.Offer"/>
     public JobOffer Offer
@@ -69,9 +77,13 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
 
-    public Hash256 Terms => CallBroadcast.TermsOf(_job.Offer.Terms.CodeSha256, _job.Offer.Terms.Plan, _job.Offer.Brief.Dataset);
+    public Hash256 Terms => CallBroadcast.TermsOf(Offer.Terms.CodeSha256, Offer.Terms.Plan, Offer.Brief.Dataset, Offer.Terms.Runtime);
 
     public SiteVersions Versions => _process?.Versions ?? InProcessFunctions.Versions;
+
+    public Func<bool>? IsQueued => HasScheduler ? () => _process!.IsQueued : null;
+
+    private bool HasScheduler => _job is { Code: not null, Settings.Slurm: not null };
 
     private FunctionsRequest Request => _job.Request;
 
@@ -92,6 +104,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public async ValueTask DisposeAsync()
     {
         _isClosed = true;
+        _idle?.Dispose();
         await _running.AbandonAsync();
         if (_process is not null)
         {
@@ -129,6 +142,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         }
 
         return new MapValue();
+    }
+
+    private bool Release()
+    {
+        _process!.Stop();
+        return false;
     }
 
     private async Task<CallValue> AnswerAsync(FunctionCall call, RoundOrder order, CancellationToken abandon)
@@ -187,9 +206,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     {
         try
         {
-            var functions = await StartAsync(call, stop);
-            var labels = (call.Layout as SummedLayout)?.Labels;
-            var result = await WithinAsync(Request.CallDeadline, CallAsync, stop);
+            var result = await CallUninterruptedAsync(call, arguments, stop);
             call.Layout.Check(result, sites);
             if (result is TableValue { Rows: var rows } && rows > Request.ReleasedRows)
             {
@@ -207,9 +224,6 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
             account.Store(result!);
             return result!;
-
-            Task<CallValue?> CallAsync(CancellationToken limit) =>
-                functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit);
         }
         catch (CallFaultException failure) when (!stop.IsCancellationRequested)
         {
@@ -223,6 +237,31 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         }
     }
 
+    /// <summary>No result has left an interrupted process, so the call is computed again under its first charge.</summary>
+    private async Task<CallValue?> CallUninterruptedAsync(FunctionCall call, MapValue arguments, CancellationToken stop)
+    {
+        var labels = (call.Layout as SummedLayout)?.Labels;
+        using var use = _idle?.Use();
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var functions = await StartAsync(call, stop);
+                return await WithinAsync(
+                    Request.CallDeadline,
+                    limit => functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit),
+                    stop
+                );
+            }
+            catch (Exception e) when (attempt < MaxAttempts && IsInterruption(e))
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    private bool IsInterruption(Exception failure) => failure is CallFaultException or CodeException && _process is { IsInterrupted: true };
+
     private async Task<ISiteFunctions> StartAsync(FunctionCall call, CancellationToken abandon)
     {
         var table = _job.Data.Table?.Value;
@@ -233,6 +272,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
         _process.Table = table;
         _process.Expect(call);
+        if (HasScheduler)
+        {
+            // No deadline times the wait in the queue.
+            await _process.LaunchAsync(abandon);
+        }
+
         return await WithinAsync(Request.CallDeadline + LeastTimeToLoad, LoadAsync, abandon);
 
         async Task<ISiteFunctions> LoadAsync(CancellationToken limit)

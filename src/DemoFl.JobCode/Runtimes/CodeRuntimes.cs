@@ -12,16 +12,33 @@ internal static class CodeRuntimes
     /// <exception cref="CodeException">The runtime cannot start, or cannot hide a secret.</exception>
     public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
     {
+        if (settings.Slurm is not null)
+        {
+            return new SlurmRuntime(settings, needs);
+        }
+
         string? shownData = needs.HidesData ? null : needs.Data;
+        ReportUnwatched(settings);
         if (settings.Sandbox == SandboxKind.None)
         {
-            return new Unconfined(shownData, settings.Variables);
+            if (settings.Limits.Scratch is not null)
+            {
+                CodeLimits.ReportUnenforced(settings, "scratch", "without a sandbox, the code can write anywhere", "use the sandbox");
+            }
+
+            return new Unconfined(shownData, settings);
         }
 
         string[] searched = needs.Data is null ? [.. settings.Folders] : [needs.Data, .. settings.Folders];
         string[] shown = [.. needs.InterpreterFolders, .. settings.Folders];
         string[] hidden = needs.HidesData ? [.. settings.Hidden, needs.Data!] : [.. settings.Hidden];
-        var sandbox = new Sandbox(hidden, searched, shown) { Variables = settings.Variables };
+        if (settings.Image is not null)
+        {
+            return await OpenImageAsync(settings, new HiddenPaths(hidden, searched), shownData, cancellation);
+        }
+
+        var sandbox = new Sandbox(hidden, searched, shown, await TemporarySizeAsync(settings, cancellation)) { Settings = settings };
+        Array.ForEach(needs.Links, sandbox.Follow);
         sandbox.AddNames(needs.Scratch);
         sandbox.AddDevices(NvidiaGpu.WithDriver(settings.Devices));
         if (shownData is not null)
@@ -34,7 +51,7 @@ internal static class CodeRuntimes
     }
 
     /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
-    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, IReadOnlyDictionary<string, string> ownersVariables)
+    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, CodeSettings settings, IReadOnlyList<string> shared)
     {
         start.WorkingDirectory = "/";
         foreach (string argument in command.Arguments)
@@ -42,16 +59,101 @@ internal static class CodeRuntimes
             start.ArgumentList.Add(argument);
         }
 
-        foreach (var (name, value) in command.Variables.Concat(ownersVariables))
+        foreach (var (name, value) in command.Variables.Concat(settings.Variables))
         {
             start.Environment[name] = value;
         }
 
-        return new CodeProcess(start, command.Grace, command.OnLine);
+        return new CodeProcess(start, command.Grace, command.OnLine, new CodeGuard { Watch = LimitWatch.For(settings.Limits, shared) });
+    }
+
+    /// <summary>The place for a script of ours that describes the interpreter. It gets neither code nor data.</summary>
+    /// <exception cref="CodeException">The image is not the pinned one.</exception>
+    public static async Task<ICodeRuntime> ForInspectionAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Image is not { } image)
+        {
+            return new Unconfined(data: null, settings with { Limits = new() });
+        }
+
+        await image.VerifyAsync(cancellation);
+        return new Container(settings, new HiddenPaths(settings.Hidden, settings.Folders));
+    }
+
+    /// <summary>Ends what a killed process of this node has left in its runtimes.</summary>
+    public static async Task RemoveLeftoversAsync(IReadOnlyList<CodeSettings> runtimes)
+    {
+        foreach (var runtime in runtimes.Where(runtime => runtime.Slurm is not null).DistinctBy(runtime => runtime.Slurm!.Folder))
+        {
+            await runtime.Slurm!.RemoveLeftoversAsync(runtime.Label);
+        }
+
+        foreach (var runtime in runtimes.Where(runtime => runtime.Image is not null).DistinctBy(runtime => runtime.Image!.Engine))
+        {
+            await new EngineCommand(runtime).RemoveLeftoversAsync();
+        }
+    }
+
+    /// <summary>The dataset's path for confined code. A file keeps its extension, by which readers choose a format.</summary>
+    public static string TargetOfData(string path) => Directory.Exists(path) ? "/job/data" : $"/job/data{Path.GetExtension(path)}";
+
+    private static async Task<Container> OpenImageAsync(
+        CodeSettings settings,
+        HiddenPaths hidden,
+        string? data,
+        CancellationToken cancellation
+    )
+    {
+        await settings.Image!.VerifyAsync(cancellation);
+        var container = new Container(settings, hidden);
+        await IsolationProbe.RequireAsync(container, settings, hidden, cancellation);
+        if (data is not null)
+        {
+            container.AddData(data);
+        }
+
+        return container;
+    }
+
+    private static void ReportUnwatched(CodeSettings settings)
+    {
+        const string Cause = "its kernel does not list the children of a process";
+        if (LimitWatch.SeesProcesses || settings.Image is { Engine: not ImageEngine.Apptainer })
+        {
+            return;
+        }
+
+        if (settings.Limits.Memory is not null)
+        {
+            CodeLimits.ReportUnenforced(settings, "memory", Cause, "use a common Linux");
+        }
+
+        if (settings.Limits.Processes is not null)
+        {
+            CodeLimits.ReportUnenforced(settings, "processes", Cause, "use a common Linux");
+        }
+    }
+
+    private static async Task<long?> TemporarySizeAsync(CodeSettings settings, CancellationToken cancellation)
+    {
+        if (settings.Limits.Temporary is null)
+        {
+            return null;
+        }
+
+        await using var help = new CodeProcess(StartInfo.Of(CodeProcess.Find("bwrap"), ["--help"]));
+        if (await help.Exit.WaitAsync(cancellation) != 0 || help.Lines.Any(line => line.Contains("--size ", StringComparison.Ordinal)))
+        {
+            return settings.Limits.Temporary;
+        }
+
+        string key = settings.Limits.Scratch is null ? "memory" : "scratch";
+        CodeLimits.ReportUnenforced(settings, key, "its bubblewrap cannot limit temporary files", "install bubblewrap 0.7 or later");
+        return null;
     }
 
     /// <summary>The runtime of <c>sandbox: none</c>, in which the code has the node's own rights, paths and environment.</summary>
-    private sealed class Unconfined(string? data, IReadOnlyDictionary<string, string> ownersVariables) : ICodeRuntime
+    private sealed class Unconfined(string? data, CodeSettings settings) : ICodeRuntime
     {
         public bool IsConfined => false;
 
@@ -61,7 +163,8 @@ internal static class CodeRuntimes
 
         public string Share(string folder, string target) => folder;
 
-        public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, ownersVariables);
+        public CodeProcess Start(CodeCommand command) =>
+            CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, settings, shared: []);
     }
 }
 
@@ -74,4 +177,7 @@ internal sealed record RuntimeNeeds(string[] InterpreterFolders, string? Data, s
 {
     /// <summary>Whether the code gets a table in place of the dataset, which it must then not see.</summary>
     public bool HidesData { get; init; }
+
+    /// <summary>Paths among the interpreter's that may be links to other folders.</summary>
+    public string[] Links { get; init; } = [];
 }

@@ -6,9 +6,12 @@ internal enum SandboxKind
     None,
 }
 
-/// <summary>The owner's settings for running a job's code.</summary>
+/// <summary>The owner's settings for running a job's code in one runtime.</summary>
 internal sealed record CodeSettings
 {
+    /// <summary>The name by which a job chooses the runtime; empty for the default one.</summary>
+    public string Name { get; init; } = "";
+
     /// <summary>The interpreter; null if none is named.</summary>
     public string? Python { get; init; }
 
@@ -23,6 +26,27 @@ internal sealed record CodeSettings
 
     public SandboxKind Sandbox { get; init; }
 
+    /// <summary>The kind of isolation, which an approval of code covers. It is stored, so a released word never changes.</summary>
+    public string Isolation => (Image is null ? $"{Sandbox}" : $"{Image.Engine}") + (Slurm is null ? "" : "-Slurm");
+
+    /// <summary>Whether the node's own children make namespaces, which a systemd unit may forbid.</summary>
+    public bool NeedsNamespaces =>
+        this switch
+        {
+            { Image: { } image } => image.Engine != ImageEngine.Docker,
+            _ => Sandbox != SandboxKind.None && Slurm is null,
+        };
+
+    /// <summary>Completes "the code runs ...".</summary>
+    public string Place =>
+        this switch
+        {
+            { Slurm: not null } => $"{(this with { Slurm = null }).Place} on your cluster",
+            { Image: { } image } => $"in an image under {image.Engine}",
+            { Sandbox: SandboxKind.None } => "without a sandbox",
+            _ => "in a sandbox",
+        };
+
     /// <summary>Whether the user has named the sandbox. Otherwise a rehearsal may do without it.</summary>
     public bool NamesSandbox { get; init; }
 
@@ -34,11 +58,34 @@ internal sealed record CodeSettings
     /// <summary>Environment variables for the code, with or without a sandbox.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The image that takes the place of bubblewrap, and has the interpreters; or null.</summary>
+    public CodeImage? Image { get; init; }
+
+    /// <summary>The allocation in which the sandbox or the image starts; null for this machine.</summary>
+    public SlurmSettings? Slurm { get; init; }
+
+    /// <summary>Marks what this node starts outside its own processes, so that its next start can find any leftovers.</summary>
+    public string Label { get; init; } = "";
+
+    /// <summary>The path by which an interpreter is started.</summary>
+    public string PathOf(string interpreter) => Image is null ? CodeProcess.Find(interpreter) : interpreter;
+
+    /// <summary>Completes the remedy for an interpreter that does not start.</summary>
+    public string Installed => Image is null ? "there" : $"in the image, which {Image.Program} must have";
+
+    public CodeLimits Limits { get; init; } = new();
+
     /// <summary>Paths that the sandbox never shows, even inside a folder that it does show.</summary>
     public IReadOnlyList<string> Hidden { get; init; } = [];
 
     /// <summary>The node's state folder, which holds the <see cref="CodeScratch"/>; null outside a node.</summary>
     public string? State { get; init; }
+
+    /// <summary>Names a setting as the owner has written it: by its key under runtimes, or else by its flag.</summary>
+    public string Setting(string key, string flag) => IsListed ? $"runtimes.{(Name is "" ? Jobs.RuntimeKey.Default : Name)}.{key}" : flag;
+
+    /// <summary>Whether the runtime is written under the key runtimes.</summary>
+    public bool IsListed { get; init; }
 }
 
 /// <summary>A job's code cannot run here.</summary>

@@ -15,17 +15,27 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
 
     /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
-    public static Task<PythonInstallation> RequireAsync(string python, IReadOnlyList<string> packages, CancellationToken cancellation) =>
-        DescribeAsync(python, options: [], packages, used: [], cancellation);
+    public static Task<PythonInstallation> RequireAsync(
+        CodeSettings settings,
+        IReadOnlyList<string> packages,
+        CancellationToken cancellation
+    ) => DescribeAsync(settings, options: [], packages, used: [], cancellation);
 
     /// <summary>For site functions, which need no socket.</summary>
     /// <inheritdoc cref="RequireAsync" path="/exception"/>
     public static Task<PythonInstallation> ForFunctionsAsync(
-        string python,
+        CodeSettings settings,
         IReadOnlyList<string> packages,
         string[] used,
         CancellationToken cancellation
-    ) => DescribeAsync(python, ["--functions"], packages, used, cancellation);
+    ) => DescribeAsync(settings, ["--functions"], packages, used, cancellation);
+
+    /// <summary>The interpreter and the packages that may be links, as uv makes them into its own folders.</summary>
+    public string[] Links()
+    {
+        var libraries = Folders.Where(folder => Path.GetFileName(folder) is "site-packages" or "dist-packages");
+        return [Executable, .. libraries.SelectMany(LinkedPackages.In)];
+    }
 
     /// <summary>The environment in which it runs a job's code.</summary>
     public Dictionary<string, string> Variables() =>
@@ -37,25 +47,28 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         };
 
     private static async Task<PythonInstallation> DescribeAsync(
-        string python,
+        CodeSettings settings,
         string[] options,
         IReadOnlyList<string> packages,
         string[] used,
         CancellationToken cancellation
     )
     {
-        var start = StartInfo.Of(CodeProcess.Find(python), ["-m", "demofl._installation", .. options, .. packages]);
-        start.WorkingDirectory = "/";
-        start.Environment[UsedPackages.Variable] = string.Join(' ', used);
-        await using var process = new CodeProcess(start);
+        string python = settings.Python!;
+        var command = new CodeCommand(settings.PathOf(python), ["-m", "demofl._installation", .. options, .. packages]);
+        command.Variables[UsedPackages.Variable] = string.Join(' ', used);
+        var place = await CodeRuntimes.ForInspectionAsync(settings with { Variables = new Dictionary<string, string>() }, cancellation);
+        await using var process = place.Start(command);
         if (
             await process.Exit.WaitAsync(cancellation) != 0
             || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
         )
         {
+            string setting = settings.Setting("python", "--code-python");
+            string remedy = $"install this release's package demofl {settings.Installed}, or set {setting}";
             throw new CodeException(
                 "its Python cannot run a job's code",
-                $"{python} cannot run a job's code ({process.LastLine}); install this release's package demofl there, or set --code-python"
+                $"{python} cannot run a job's code ({process.LastLine}); {remedy}"
             );
         }
 

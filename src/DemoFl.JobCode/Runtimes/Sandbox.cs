@@ -1,54 +1,65 @@
 using System.Diagnostics;
 using DemoFl.Storage;
+using static DemoFl.JobCode.HiddenPaths;
 
 namespace DemoFl.JobCode;
 
 /// <summary>Builds a command line of bubblewrap. The sandbox has the system's programs, and otherwise only the paths added here.</summary>
 internal sealed class Sandbox : ICodeRuntime
 {
+    public const string UnitRemedy = "under systemd with the unit of `demofl kit install --allow-code`, or the drop-in job-code.conf";
+
+    /// <summary>
+    /// The shell's first commands in any isolation. A core dump would hold the rows, in a place that the system chooses. And if the machine
+    /// runs out of memory, the kernel is to end the code, and not the node.
+    /// </summary>
+    public const string Preamble = "ulimit -c 0; { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null";
+
     private const string AppArmorProfile = "bwrap-userns-restrict";
 
     private const string GeneralRemedy =
-        "install bubblewrap and allow it user namespaces, under systemd with the drop-in job-code.conf; "
+        $"install bubblewrap and allow it user namespaces, {UnitRemedy}; "
         + "in a restricted pod, install the code as a trainer, or set sandbox to none";
 
-    private const string Told = "its sandbox for a job's code cannot start";
+    public const string Told = "its sandbox for a job's code cannot start";
     private const string Home = "/run/home";
-    private const int NamesShown = 10;
-
-    /// <summary>Bubblewrap takes 9,000 arguments, and each entry needs three.</summary>
-    private const int MaxArguments = 6000;
+    private const int MaxLinks = 40;
 
     /// <summary>Without its own mount, /proc/sys would be writable for the code of a node that runs as root.</summary>
     private const string Isolation =
         "--unshare-all --unshare-user --uid 1000 --gid 1000 --cap-drop ALL --hostname localhost --die-with-parent --new-session "
-        + $"--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --tmpfs /dev/shm --tmpfs /tmp --tmpfs {Home} --chdir /";
+        + "--proc /proc --ro-bind /proc/sys /proc/sys --dev /dev --chdir /";
+
+    private const string TemporaryPaths = $"/dev/shm /tmp {Home}";
 
     private const string SystemPaths =
         "/usr /bin /sbin /lib /lib64 /etc/alternatives /etc/ld.so.cache /etc/localtime /sys/devices/system/cpu";
 
     private readonly List<string> _arguments = [.. Isolation.Split(' ')];
     private readonly List<string> _shown = [];
-    private readonly HashSet<string> _hidden;
+    private readonly List<string> _shared = [];
+    private readonly HiddenPaths _hidden;
 
     /// <summary>Finds all secrets before it shows any folder, because the data may lie inside one of the system's.</summary>
     /// <param name="hidden">Paths that stay out of sight inside any folder.</param>
     /// <param name="searched">The owner's files and folders, where other nodes may have left secrets.</param>
     /// <param name="shown">Paths to show besides the system's.</param>
+    /// <param name="temporaryBytes">The size of each temporary folder; null for the kernel's default.</param>
     /// <exception cref="CodeException">A secret cannot be left out.</exception>
-    public Sandbox(IEnumerable<string> hidden, IEnumerable<string> searched, IEnumerable<string> shown)
+    public Sandbox(IEnumerable<string> hidden, IEnumerable<string> searched, IEnumerable<string> shown, long? temporaryBytes = null)
     {
-        _hidden = [.. hidden.Select(Links.RealPath)];
-        foreach (string path in searched)
+        string[] size = temporaryBytes is null ? [] : ["--size", $"{temporaryBytes}"];
+        foreach (string path in TemporaryPaths.Split(' '))
         {
-            HideSecretsIn(path);
+            _arguments.AddRange([.. size, "--tmpfs", path]);
         }
 
+        _hidden = new HiddenPaths(hidden, searched);
         Show([.. SystemPaths.Split(' ').Where(Path.Exists), .. shown]);
     }
 
-    /// <summary>The owner's environment variables, which every command gets.</summary>
-    public IReadOnlyDictionary<string, string> Variables { get; init; } = new Dictionary<string, string>();
+    /// <summary>The owner's environment variables and limits, which every command gets.</summary>
+    public CodeSettings Settings { get; init; } = new();
 
     public bool IsConfined => true;
 
@@ -71,7 +82,7 @@ internal sealed class Sandbox : ICodeRuntime
 
         return "AppArmor restricts user namespaces here, as on Ubuntu 24.04: install bubblewrap and apparmor-profiles, "
             + $"copy /usr/share/apparmor/extra-profiles/{AppArmorProfile} to /etc/apparmor.d, and run `systemctl reload apparmor`; "
-            + "under systemd, also add the drop-in job-code.conf";
+            + $"also allow it namespaces {UnitRemedy}";
     }
 
     /// <summary>The reason why bubblewrap cannot start on this machine, or null.</summary>
@@ -91,7 +102,7 @@ internal sealed class Sandbox : ICodeRuntime
     {
         foreach (string path in paths.Select(Path.TrimEndingDirectorySeparator).Order(StringComparer.Ordinal))
         {
-            if (!_shown.Exists(outer => path == outer || IsInside(path, outer)))
+            if (!IsShown(path))
             {
                 Show(path, path);
                 _shown.Add(path);
@@ -99,62 +110,59 @@ internal sealed class Sandbox : ICodeRuntime
         }
     }
 
+    /// <summary>Makes a path lead where it does outside, through any chain of links. Python finds its library by that chain.</summary>
+    public void Follow(string path)
+    {
+        for (int hop = 0; hop < MaxLinks && new FileInfo(path).LinkTarget is { } link; hop++)
+        {
+            string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(link, Path.GetDirectoryName(path)!));
+            if (!Path.Exists(target) || _hidden.Encloses(target))
+            {
+                return;
+            }
+
+            if (!IsShown(path) && !_shown.Exists(inner => IsInside(inner, path)))
+            {
+                _arguments.AddRange("--symlink", target, path);
+                _shown.Add(path);
+            }
+
+            path = target;
+        }
+
+        if (!IsShown(path) && Path.Exists(path))
+        {
+            Show([AliasOfShownFolder(path) ?? path]);
+        }
+    }
+
     public string Show(string path, string target)
     {
-        Bind(path, target);
+        foreach (var mount in _hidden.MountsOf(path, target))
+        {
+            _arguments.AddRange(
+                mount.Kind switch
+                {
+                    MountKind.EmptyFolder => ["--dir", mount.Target],
+                    MountKind.Link => ["--symlink", mount.Source, mount.Target],
+                    _ => (string[])["--ro-bind", mount.Source, mount.Target],
+                }
+            );
+        }
+
         return target;
     }
 
     public string Share(string folder, string target)
     {
         _arguments.AddRange("--bind", folder, target);
+        _shared.Add(folder);
         return target;
     }
 
-    public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Variables);
+    public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Settings, _shared);
 
-    /// <summary>Binds a path read-only, without the hidden paths in it.</summary>
-    /// <exception cref="CodeException">They cannot be left out.</exception>
-    private void Bind(string path, string target)
-    {
-        string real = Links.RealPath(path);
-        if (_hidden.Contains(real) || real == "/")
-        {
-            throw new CodeException(Told, $"the sandbox cannot show {path}, which is the node's own or another dataset; separate them");
-        }
-
-        if (!_hidden.Any(hidden => IsInside(hidden, real)))
-        {
-            _arguments.AddRange("--ro-bind", real, target);
-            return;
-        }
-
-        // A mount that covers a file ends when the file is replaced, so the folder is rebuilt from its other entries.
-        _arguments.AddRange("--dir", target);
-        foreach (var entry in new DirectoryInfo(real).EnumerateFileSystemInfos().Where(entry => !IsHidden(entry.FullName)))
-        {
-            if (_arguments.Count > MaxArguments)
-            {
-                throw new CodeException(Told, $"{path} has too many entries to hide the node's files among them; move those out");
-            }
-
-            if (entry.LinkTarget is { } link)
-            {
-                _arguments.AddRange("--symlink", link, Path.Combine(target, entry.Name));
-            }
-            else
-            {
-                Bind(entry.FullName, Path.Combine(target, entry.Name));
-            }
-        }
-    }
-
-    /// <summary>Shows the dataset. A file keeps its extension, by which readers choose a format.</summary>
-    public void AddData(string path)
-    {
-        string target = Directory.Exists(path) ? "/job/data" : $"/job/data{Path.GetExtension(path)}";
-        Data = Show(path, target);
-    }
+    public void AddData(string path) => Data = Show(path, CodeRuntimes.TargetOfData(path));
 
     /// <summary>Shows devices, and for a GPU also the parts of /sys that CUDA reads.</summary>
     /// <exception cref="CodeException">One does not exist.</exception>
@@ -187,9 +195,11 @@ internal sealed class Sandbox : ICodeRuntime
     public ProcessStartInfo Command(string program)
     {
         // Bubblewrap's own first process could outlive it. With this one, it exits only once the whole namespace has ended.
-        // A core dump of crashing code would hold the rows, in a place that the system chooses.
-        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", "ulimit -c 0; \"$@\"; exit $?", "sh"];
-        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, "--remount-ro", "/", .. first, program]);
+        string[] first = ["--as-pid-1", "--", "/bin/sh", "-c", $"{Preamble}; {ProcessLimit()}\"$@\"; exit $?", "sh"];
+
+        // Otherwise /dev would be a further temporary folder. Its devices and /dev/shm stay writable.
+        string[] sealedDevices = Settings.Limits.Temporary is null ? [] : ["--remount-ro", "/dev"];
+        var start = StartInfo.Of(CodeProcess.Find("bwrap"), [.. _arguments, .. sealedDevices, "--remount-ro", "/", .. first, program]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{Path.GetDirectoryName(program)}:/usr/local/bin:/usr/bin:/bin";
         start.Environment["HOME"] = Home;
@@ -211,31 +221,25 @@ internal sealed class Sandbox : ICodeRuntime
         }
     }
 
-    private static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
+    /// <summary>Stops code that forks faster than it is watched. Before Linux 5.14, it would count all the user's processes.</summary>
+    private string ProcessLimit() =>
+        Settings.Limits.Processes is { } count && Environment.OSVersion.Version >= new Version(5, 14)
+            ? $"ulimit -u {count} 2>/dev/null || ulimit -p {count} 2>/dev/null; "
+            : "";
 
-    /// <summary>Hides the keys and disclosure logs that any node has left in a folder, or beside a file.</summary>
-    private void HideSecretsIn(string path)
+    private bool IsShown(string path) => _shown.Exists(outer => path == outer || IsInside(path, outer));
+
+    /// <summary>The folder above a path that links to a shown one, such as uv's for a minor version of Python; or null.</summary>
+    private string? AliasOfShownFolder(string path)
     {
-        string real = Links.RealPath(path);
-        bool isFolder = Directory.Exists(real);
-        string folder = isFolder ? real : Path.GetDirectoryName(real)!;
-
-        // Links are skipped, because the code can follow one only to what the sandbox shows anyway.
-        var options = new EnumerationOptions { RecurseSubdirectories = isFolder, AttributesToSkip = FileAttributes.ReparsePoint };
-        var entries = Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", options) : [];
-        _hidden.UnionWith(entries.Where(entry => entry != real && Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
-        string[] hiddenInside = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
-        if (hiddenInside is not [])
+        for (var folder = Directory.GetParent(path); folder is not null; folder = folder.Parent)
         {
-            string names = string.Join(", ", hiddenInside.Take(NamesShown).Select(hidden => Path.GetRelativePath(real, hidden)));
-            DiagnosticSink.Report(
-                NodeCodes.CodeFilesHidden.Of(path, $"The sandbox hides {hiddenInside.Length} of the entries in {path}: {names}")
-            );
+            if (folder.LinkTarget is not null && _shown.Contains(Links.RealPath(folder.FullName)))
+            {
+                return folder.FullName;
+            }
         }
-    }
 
-    /// <summary>The companions of a hidden file, such as a log's questions or an editor's backup, begin with its name.</summary>
-    private bool IsHidden(string path) =>
-        _hidden.Contains(path.TrimEnd('~'))
-        || _hidden.Any(hidden => Path.HasExtension(hidden) && path.StartsWith($"{hidden}.", StringComparison.Ordinal));
+        return null;
+    }
 }

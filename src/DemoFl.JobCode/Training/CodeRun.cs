@@ -21,6 +21,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     private readonly Lock _gate = new();
     private readonly CodeSite _site;
+    private readonly IdleWatch? _idle;
     private readonly List<string> _messages = [];
 
     /// <summary>The current or last process's whole life. It never faults.</summary>
@@ -52,9 +53,11 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     )
     {
         _site = site;
+        _idle = site.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
         Offer = offer;
         Terms = terms;
         Permit = permitOf(this);
+        Packages = site.PackagesOf(terms.Code);
         Trainer = new ExternalTrainer(terms.Node, TrainerAddress.Parse(site.Address), logger, clock) { Process = this };
     }
 
@@ -62,6 +65,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     public JobOffer Offer { get; private set; }
     public TrainingTerms Terms { get; }
     public CodePermit Permit { get; }
+    public PackageCheck? Packages { get; }
     public ExternalTrainer Trainer { get; }
 
     public string? WindowFolder => _site.WindowFolder;
@@ -71,6 +75,8 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         Path.GetDirectoryName(_site.EarlierState) is { } earlier ? [Folder.FullName, earlier] : [Folder.FullName];
 
     public bool IsRunning => !_running.IsCompleted;
+
+    public Func<bool>? IsQueued => _site.Slurm is null ? null : () => _site.IsQueued;
 
     private CodeJobFolder Folder => Terms.Folder;
 
@@ -98,16 +104,21 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         var start = StartAsync();
         if (start is not { IsCompleted: true, Result: null })
         {
-            var holdup = new Holdup("it is starting the job's code", HoldKind.Loading) { IsLifted = () => start.IsCompleted };
+            var holdup = new Holdup("it is starting the job's code", HoldKind.Loading)
+            {
+                IsLifted = () => start.IsCompleted || _site.IsQueued,
+            };
             string news = $"{Terms.Node} starts the approved code {Terms.Code.Hash}.";
             throw new NodeRefusedException(news) { Holdup = holdup };
         }
     }
 
+    public IDisposable? Use() => _idle?.Use();
+
     public async Task RequireRunningAsync(CancellationToken cancellation)
     {
         Permit.Require();
-        if (_process is { Exit.IsCompleted: true })
+        if (_process is { Exit.IsCompleted: true } or { IsStopped: true })
         {
             await _running.WaitAsync(cancellation);
         }
@@ -173,6 +184,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             running = _running;
         }
 
+        _idle?.Dispose();
         Halt();
         NoteResult();
         await running;
@@ -211,15 +223,11 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
             await using var process = await _site.StartAsync(Terms.Code, BeforeStart, halt);
             _process = process;
-            if (!await _site.ListensAsync(process, halt))
-            {
-                throw new CodeException(Failed, Report(process));
-            }
-
+            await RequireListeningAsync(process, halt);
             _failure = null;
             start.SetResult(null);
             await process.Exit.WaitAsync(halt);
-            if (!process.IsStopped)
+            if (!process.IsStopped && !process.IsInterrupted)
             {
                 // A signal that stops the node may have reached the process first.
                 await Task.Delay(Pause, halt);
@@ -236,6 +244,27 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             _failure = new Failure(cause, TimeProvider.System.GetTimestamp());
             start.TrySetResult(cause);
         }
+    }
+
+    private async Task RequireListeningAsync(CodeProcess process, CancellationToken halt)
+    {
+        using var use = Use();
+        if (!await _site.ListensAsync(process, halt))
+        {
+            throw new CodeException(Failed, Report(process));
+        }
+    }
+
+    /// <summary>Doubles the patience, or two sites could give their allocations back in turns, and never meet in a round.</summary>
+    private bool Release()
+    {
+        if (_process is not { IsStopped: false, Exit.IsCompleted: false } process)
+        {
+            return false;
+        }
+
+        _ = process.DisposeAsync().AsTask();
+        return true;
     }
 
     private void NoteResult() => Folder.NoteResult(Trainer.LastModel);

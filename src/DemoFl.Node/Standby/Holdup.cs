@@ -20,6 +20,8 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 
     public static readonly Holdup TooLarge = new(Learning.DropReasons.DatasetTooLarge) { NeedsMemory = true };
 
+    public static readonly Holdup Queued = new("it waits in its cluster's queue", HoldKind.Loading) { IsQueued = true };
+
     public static readonly Holdup NoCode = new("its owner has not opted in to a job's code for this dataset");
 
     public static readonly Holdup Unfit = new(
@@ -34,6 +36,9 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 
     /// <summary>Whether only less data or more memory helps. Each attempt fills the memory, so the node does not repeat it.</summary>
     public bool NeedsMemory { get; init; }
+
+    /// <summary>Whether the job's code waits for the site's scheduler, which no deadline of the job times.</summary>
+    public bool IsQueued { get; private init; }
 
     /// <summary>Polled until it is true; the node then looks at the job again.</summary>
     public Func<bool>? IsLifted { get; init; }

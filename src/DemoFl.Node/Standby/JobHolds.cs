@@ -95,6 +95,6 @@ internal sealed class JobHolds
     {
         public bool IsFinal { get; init; }
 
-        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told, IsFinal);
+        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told, IsFinal, Holdup.IsQueued);
     }
 }

@@ -34,6 +34,7 @@ internal enum Capabilities : long
     ChecksArguments = 1L << 23,
     Projects = 1L << 24,
     SettlesSites = 1L << 25,
+    Runtimes = 1L << 27,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -165,6 +165,9 @@ public sealed class CoordinatorMachine
             case CoordinatorInput.SitesAway m:
                 _parties.OnSitesAway(m.Names);
                 break;
+            case CoordinatorInput.SiteQueued m:
+                _run.HasQueuedSite = m.IsQueued;
+                break;
             case CoordinatorInput.HoldRequested m:
                 _hold = m.Hold;
                 break;

@@ -195,7 +195,18 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool hasFixedParties = run.WaitsForParties && wait.Lack is CoordinatorEvent.WaitingForParties;
         string untimed = hasFixedParties && run.Contacts.IsEmpty ? "party-deadline counts once a node has joined" : NoDeadline;
         account = account with { GatherDeadline = GatherDeadline(run), WithoutDeadline = isBlocked ? untimed : null };
-        return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = isBlocked, Refusal = FinalRefusal(account, run) };
+        if (Array.Exists(account.Sites, site => site.Cause == JobWait.Queued))
+        {
+            account = account with { GatherDeadline = null, WithoutDeadline = "no deadline counts meanwhile" };
+        }
+
+        return state with
+        {
+            Wait = account,
+            Deadline = account.GatherDeadline,
+            IsBlocked = isBlocked,
+            Refusal = FinalRefusal(account, run),
+        };
     }
 
     /// <summary>The final refusals, if they leave too few of the job's sites. Only training that has begun can do with its k-min.</summary>

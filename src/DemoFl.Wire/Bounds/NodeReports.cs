@@ -19,7 +19,7 @@ internal static class NodeReports
         new()
         {
             Datasets = { Field.List(Field.Present(report, "report").Datasets, "report.datasets", MaxDatasets, DatasetName) },
-            Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason, hold.IsFinal)) },
+            Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, CheckedHold) },
             Projects = { Field.List(report.Projects, "report.projects", MaxProjects, Checked) },
             Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
@@ -38,16 +38,19 @@ internal static class NodeReports
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>
-    public static JobHold Hold(uint job, HoldKind kind, string reason, bool isFinal = false) =>
+    public static JobHold Hold(uint job, HoldKind kind, string reason, bool isFinal = false, bool isQueued = false) =>
         new()
         {
             Job = job,
             IsFinal = isFinal,
             Kind = Enum.IsDefined(kind) ? kind : HoldKind.Refused,
+            Queued = isQueued && kind == HoldKind.Loading,
             Reason = string.Concat(reason.Take(MaxReasonLength).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c)),
         };
 
     /// <exception cref="WireFormatException">The name is not valid.</exception>
     public static string DatasetName(string name) =>
         NodeName.IsValid(name) ? name : throw new WireFormatException($"A dataset's name must have {NodeName.Rule}.");
+
+    private static JobHold CheckedHold(JobHold hold) => Hold(hold.Job, hold.Kind, hold.Reason, hold.IsFinal, hold.Queued);
 }

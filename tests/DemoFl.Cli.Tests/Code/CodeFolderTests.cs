@@ -20,6 +20,9 @@ public abstract class CodeFolderTests : FolderTests
 
     internal static JobConsent ConsentAt(NodeHost host, string name) => new(host, name, new(host, datasets: null!, party: 0, placeOf: null!));
 
+    /// <summary>The interpreter starts once to check a job's packages, and once more before each start of its code.</summary>
+    private protected int InterpreterStarts => File.Exists(Folder["starts"]) ? File.ReadAllLines(Folder["starts"]).Length : 0;
+
     private protected static PartyCode CodeAt(NodeHost host) =>
         new(host, ConsentAt(host, host.Name), datasets: null!, party: 0, NullLoggerFactory.Instance);
 

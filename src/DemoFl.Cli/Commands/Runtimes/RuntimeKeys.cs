@@ -1,0 +1,200 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using DemoFl.JobCode;
+using DemoFl.Jobs;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>Reads and checks the keys of one runtime.</summary>
+internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry> entries)
+{
+    private const string VariablePrefix = "env.";
+
+    private const string KnownKeys =
+        "python, rscript, launcher, env, sandbox, folders, devices, memory, processes, scratch, image, engine, "
+        + "slurm.folder, slurm.partition, slurm.account, slurm.gres, slurm.cpus, slurm.time, slurm.idle";
+
+    private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
+
+    /// <exception cref="CliException">A key is unknown or malformed, or contradicts another.</exception>
+    public CodeSettings Read()
+    {
+        if (_values.FirstOrDefault(key => !KnownKeys.Split(", ").Contains(key.Key) && !IsVariable(key.Key)) is { } unknown)
+        {
+            throw Error(unknown.Key, $"is no key of a runtime. Use one of {KnownKeys}");
+        }
+
+        var settings = new CodeSettings
+        {
+            Name = name == RuntimeKey.Default ? "" : name,
+            IsListed = true,
+            Image = Image(),
+            Slurm = Slurm(),
+            Python = Text("python"),
+            Rscript = Text("rscript"),
+            Launcher = Text("launcher") ?? "",
+            Variables = CodeOptions.VariablesOf(Variables(), $"runtimes.{name}.env"),
+            Sandbox = Choice<SandboxKind>("sandbox") ?? SandboxKind.Bubblewrap,
+            Folders = Paths("folders"),
+            Devices = Paths("devices"),
+            Limits = new CodeLimits
+            {
+                Memory = Size("memory"),
+                Processes = Count("processes"),
+                Scratch = Size("scratch"),
+            },
+        };
+        RequireConsistent(settings);
+        return settings;
+    }
+
+    private static bool IsVariable(string key) => key.StartsWith(VariablePrefix, StringComparison.Ordinal);
+
+    private void RequireConsistent(CodeSettings settings)
+    {
+        if (!settings.HasInterpreter)
+        {
+            throw Error("python", "is missing. Set it, or set rscript");
+        }
+
+        if (settings.Image is not null && _values.Contains("sandbox"))
+        {
+            throw Error("sandbox", "is set, and the image isolates the code. Leave it out");
+        }
+
+        if (settings is { Slurm: not null, Sandbox: SandboxKind.None })
+        {
+            throw Error("sandbox", "is none, and under Slurm the code needs a sandbox or an image. Leave it out");
+        }
+
+        if (settings is { Slurm: not null, Image.Engine: not ImageEngine.Apptainer })
+        {
+            throw Error("engine", "would start its containers outside Slurm's allocation. Use apptainer");
+        }
+
+        if (settings.Python is null)
+        {
+            RefuseAny(["launcher"], "python");
+        }
+
+        if (settings.Sandbox == SandboxKind.None)
+        {
+            RefuseAny(["folders", "devices"], "a sandbox");
+        }
+    }
+
+    private CodeImage? Image()
+    {
+        if (Text("image") is not { } text)
+        {
+            RefuseAny(["engine"], "an image");
+            return null;
+        }
+
+        var engine = Choice<ImageEngine>("engine") ?? throw Error("engine", "is missing. Set it to podman, docker or apptainer");
+        var pinned = PinnedImage().Match(text);
+        string image = pinned.Groups["name"].Value;
+        if (!pinned.Success || (engine == ImageEngine.Apptainer && image is ""))
+        {
+            string source = engine == ImageEngine.Apptainer ? "sha256sum" : $"{Text("engine")} images --digests";
+            throw Error("image", $"is not pinned by its digest. Append @sha256:DIGEST, which `{source}` shows");
+        }
+
+        return new CodeImage(engine, engine == ImageEngine.Apptainer ? Path.GetFullPath(image) : image, pinned.Groups["digest"].Value);
+    }
+
+    private SlurmSettings? Slurm()
+    {
+        if (!_values.Any(key => key.Key.StartsWith("slurm.", StringComparison.Ordinal)))
+        {
+            return null;
+        }
+
+        string folder = Text("slurm.folder") ?? throw Error("slurm.folder", "is missing. Name a folder that the compute nodes share");
+        return new SlurmSettings(Path.GetFullPath(folder), Hosting.Processes.ChildProcess.Program)
+        {
+            Partition = Text("slurm.partition"),
+            Account = Text("slurm.account"),
+            Gres = Text("slurm.gres"),
+            Cpus = Count("slurm.cpus"),
+            Time = Duration("slurm.time"),
+            Idle = Duration("slurm.idle") ?? SlurmSettings.DefaultIdle,
+        };
+    }
+
+    private TimeSpan? Duration(string key) =>
+        Text(key) switch
+        {
+            null => null,
+            var text when DurationText.TryParse(text, out var duration) && duration > TimeSpan.Zero => duration,
+            var text => throw Error(key, $"is '{text}'. Use a duration such as 10m or 8h"),
+        };
+
+    private void RefuseAny(string[] keys, string missing)
+    {
+        if (Array.Find(keys, _values.Contains) is { } given)
+        {
+            throw Error(given, $"needs {missing}. Leave it out");
+        }
+    }
+
+    /// <summary>A list has NAME or NAME=VALUE, and a map's names follow the key.</summary>
+    private IEnumerable<string> Variables()
+    {
+        var ofMap = _values.Where(key => IsVariable(key.Key));
+        return _values["env"].Concat(ofMap.Select(key => $"{key.Key[VariablePrefix.Length..]}={key.Last()}"));
+    }
+
+    private string? Text(string key) =>
+        _values[key].ToArray() switch
+        {
+            [] => null,
+            [not "" and var value] => value,
+            _ => throw Error(key, "needs one value. Correct it"),
+        };
+
+    private string[] Paths(string key) =>
+        _values[key].Contains("") ? throw Error(key, "needs paths. Correct it") : [.. _values[key].Select(Path.GetFullPath)];
+
+    private int? Count(string key) =>
+        Text(key) switch
+        {
+            null => null,
+            var text when int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0 => count,
+            var text => throw Error(key, $"is '{text}'. Use a positive integer"),
+        };
+
+    /// <summary>In the binary units of Slurm and of the container engines. A bare number would mean another unit in each.</summary>
+    private long? Size(string key)
+    {
+        if (Text(key) is not { } text)
+        {
+            return null;
+        }
+
+        int unit = "MGT".IndexOf(text[^1], StringComparison.Ordinal);
+        bool isNumber = int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count);
+        return unit >= 0 && isNumber && count is > 0 and < 1_000_000
+            ? (long)count << (20 + (10 * unit))
+            : throw Error(key, $"is '{text}'. Use a size such as 500M or 8G");
+    }
+
+    private T? Choice<T>(string key)
+        where T : struct, Enum
+    {
+        if (Text(key) is not { } text)
+        {
+            return null;
+        }
+
+        string[] choices = Array.ConvertAll(Enum.GetNames<T>(), choice => choice.ToLowerInvariant());
+        return choices.Contains(text)
+            ? Enum.Parse<T>(text, ignoreCase: true)
+            : throw Error(key, $"is '{text}'. Use one of {string.Join(", ", choices)}");
+    }
+
+    private CliException Error(string key, string flaw) => new($"runtimes.{name}.{key} {flaw}.");
+
+    [GeneratedRegex(@"\A((?<name>[^-].*)@)?sha256:(?<digest>[0-9a-f]{64})\z")]
+    private static partial Regex PinnedImage();
+}
