@@ -176,8 +176,12 @@ internal sealed class ColumnReadings
         return !Array.Exists(inForce, other => reading.IsSameAs(other) || reading.Widens(other));
     }
 
-    private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
-        !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);
+    /// <summary>Outside a project, that project's reading is judged as if it were the first.</summary>
+    private bool IsFirst(ReadingPins pins, ColumnReading reading)
+    {
+        var earlier = pins.Pins.Where(pin => !pin.Reading.IsSameAs(reading) || !_source.Consent.IsOfOtherProject(pin.Request));
+        return !_accepted.Concat(earlier.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);
+    }
 
     private ColumnReading[] InForce(ReadingPins pins, ColumnReading reading)
     {

@@ -95,7 +95,11 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     }
 
     /// <summary>Whether the request that a pinned reading rests on is still approved.</summary>
-    public bool IsApproved(string id) => source.Approvals.StateOf(id) == RequestState.Approved;
+    public bool IsApproved(string id) => source.Approvals.StateOf(id) == RequestState.Approved && !IsOfOtherProject(id);
+
+    /// <summary>Whether a request is about a project that this job is not in, and so says nothing about this job.</summary>
+    public bool IsOfOtherProject(string id) =>
+        id is not "" && id != source.Project?.Id && source.Approvals.Find(id)?.Kind == RequestKind.Project;
 
     /// <summary>The version of the table for which the owner has approved a plan; null without an approval.</summary>
     public string? ApprovedVersionOf(OwnerRequest plan) =>

@@ -316,12 +316,14 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
         string approved = source().Consent.ApprovedVersionOf(Offer.Request)
             ?? throw new UnapprovedException("its owner has not approved the plan");
-        ColumnReadings.AcceptWith(
-            Offer.Request,
-            source(),
-            Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema,
-            Offer.Plan.FieldsOf(planned)
-        );
+
+        // A project's readings rest on its own approval, and must not outlast it.
+        if (Offer.Plan.Project is null)
+        {
+            var schema = Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema;
+            ColumnReadings.AcceptWith(Offer.Request, source(), schema, Offer.Plan.FieldsOf(planned));
+        }
+
         return question with { UncheckedVersion = approved };
     }
 

@@ -55,7 +55,7 @@ internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? so
             return "The whole dataset, whose persons nobody counts";
         }
 
-        string all = $"your {table.Persons.Count:N0} persons";
+        string all = $"your {table.AllPersons:N0} persons";
         if (_terms.Where is not { } cohort)
         {
             return $"All {all}";

@@ -16,7 +16,7 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
     public static int[] FieldsOf(TableSchema schema) =>
         [.. Enumerable.Range(0, schema.Fields.Length).Where(field => !schema.Fields[field].IsExcluded)];
 
-    /// <summary>A filter that keeps only rows of the cohort. One that has the cohort's conditions already stays as it is.</summary>
+    /// <summary>A filter that keeps only rows of the cohort. One that begins with the cohort's conditions stays as it is.</summary>
     public static string? Within(string? cohort, string? filter)
     {
         if (cohort is null || filter is null)
@@ -26,7 +26,7 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
 
         var conditions = ExpressionParser.Parse(filter).Conjuncts.Select(part => part.Source);
         var whole = ExpressionParser.Parse(cohort);
-        bool hasCohort = !whole.Conjuncts.Select(part => part.Source).Except(conditions).Any();
+        bool hasCohort = BeginsWith(conditions, [.. whole.Conjuncts.Select(part => part.Source)]);
         return hasCohort ? filter : $"{whole.AsOperand} and {ExpressionParser.Parse(filter).AsOperand}";
     }
 
@@ -60,7 +60,10 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
         return null;
     }
 
-    /// <summary>Null if a filter joins every condition of the cohort to its others by <c>and</c>.</summary>
+    /// <summary>
+    /// Null if a filter begins with the cohort's conditions, and joins its others to them by <c>and</c>. A cohort flow counts the persons
+    /// after each condition, so an earlier one would be counted outside the cohort.
+    /// </summary>
     /// <exception cref="FormatException">An expression does not fit the schema.</exception>
     public string? ObjectionToFilter(TableSchema schema, string? filter, string? derive)
     {
@@ -78,8 +81,10 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
         }
 
         var given = filter is null ? [] : ConditionsOf(withDerived, filter);
-        return needed.Except(given).Any() ? "the job's rows are not limited to the project's cohort" : null;
+        return BeginsWith(given, needed) ? null : "the job's rows are not limited to the project's cohort";
     }
+
+    private static bool BeginsWith(IEnumerable<string> conditions, string[] first) => conditions.Take(first.Length).SequenceEqual(first);
 
     private static string[] ConditionsOf(ExpressionScope names, string filter) =>
         [.. FilterSteps.Of(names, filter).SelectMany(step => step.Conditions).Select(condition => condition.Key)];

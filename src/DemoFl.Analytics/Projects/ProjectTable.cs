@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -11,14 +10,18 @@ namespace DemoFl.Analytics.Projects;
 /// subgroups of a new version that add up to an earlier total. A project therefore also compares the versions as wholes.
 /// </summary>
 /// <param name="Fields">The schema's fields that the owner's policy and mapping let the node read, without the identifier.</param>
-/// <param name="Persons">A sketch with one entry for each person, of all their values.</param>
+/// <param name="Persons">A sketch with one entry for each person of the cohort, of all their values.</param>
 /// <param name="Problems">Sentences for the owner about what does not fit.</param>
 internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons, string[] Problems)
 {
+    /// <summary>The number of persons in the whole table.</summary>
+    public int AllPersons { get; private init; }
+
     /// <summary>Reads the table once. Values that do not fit count as missing, so that other columns can still be asked about.</summary>
     /// <exception cref="InvalidDataException">The file is malformed.</exception>
-    public static ProjectTable Read(OwnerTableSource source, TableSchema schema, CancellationToken cancellation)
+    public static ProjectTable Read(OwnerTableSource source, ProjectTerms terms, CancellationToken cancellation)
     {
+        var schema = ProjectRows.SchemaOf(terms.Schema!);
         List<string> problems = [];
 
         // An export may change all identifiers, and no approval of a project accepts them as values.
@@ -27,17 +30,25 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
         using var rows = source.Open(schema, fields);
         rows.Warns = false;
         rows.TrackPersons(source.Person);
+        var cohort = terms.Where is { } where ? new RowFilter(where, schema) : null;
+        double[] row = new double[rows.Values.Length];
         List<ulong> hashes = [];
+        List<bool> isInCohort = [];
         while (rows.Read())
         {
             cancellation.ThrowIfCancellationRequested();
             hashes.Add(TableVersion.HashOf(rows, fields));
+            rows.Values.CopyTo(row);
+            isInCohort.Add(cohort?.Keeps(row) != false);
         }
 
         Succeeds(() => rows.Misfits.RequireNone(source.Path));
-        int[] own = [.. Enumerable.Range(0, hashes.Count).Where(row => row % source.Parts == source.Part)];
-        var persons = SketchOf(own, hashes, rows.FindPersons(), OwnerBook.Open(source.Book).Salt);
-        return new ProjectTable(fields, persons, [.. problems.Distinct()]);
+        int[] own = [.. Enumerable.Range(0, hashes.Count).Where(index => index % source.Parts == source.Part)];
+        var persons = rows.FindPersons();
+
+        // Changes outside the cohort hide nobody in it.
+        var sketch = SketchOf(Array.FindAll(own, index => isInCohort[index]), hashes, persons, OwnerBook.Open(source.Book).Salt);
+        return new ProjectTable(fields, sketch, [.. problems.Distinct()]) { AllPersons = persons?.CountIn(own) ?? own.Length };
 
         bool Succeeds(Action read)
         {
@@ -73,7 +84,7 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
 
         var finding = new RequestFinding(
             Risk.High,
-            $"Your table has changed in as few as {close.Min()} of its persons since the project got answers from it. Comparing old and "
+            $"The project's rows have changed in as few as {close.Min()} persons since it got answers from them. Comparing old and "
                 + "new answers exposes their values, unless other sites' data has changed too.",
             "Deny until more persons have changed, or put the earlier table back."
         );

@@ -22,7 +22,7 @@ internal static class ProjectWords
         string[] details =
         [
             .. Section("The project's terms:", Terms(terms, scope).Append(Limits(scope))),
-            .. Section("What runs without asking you:", Unasked(scope)),
+            .. Section("What runs without asking you:", Unasked(terms, scope)),
             .. Section("What still waits for you:", Asked(scope)),
             .. Section("What you trust:", Trusted),
         ];
@@ -117,8 +117,14 @@ internal static class ProjectWords
         );
     }
 
-    private static IEnumerable<string> Unasked(ProjectScope scope)
+    private static IEnumerable<string> Unasked(ProjectTerms terms, ProjectScope scope)
     {
+        if (scope.Work.Contains(ProjectWork.Studies) && terms.Where is not null)
+        {
+            yield return "Counts of the persons whom the cohort's conditions remove, and of those for whom they are unknown. A "
+                + "question's own conditions also apply to the latter.";
+        }
+
         if (scope.Work.Contains(ProjectWork.Studies))
         {
             yield return "Summaries, tables, models and curves. Your node tests each question on your rows and against earlier answers. "

@@ -48,7 +48,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             Functions = ArgumentReview.LinesOf(job),
             Reveals = [.. request.Reveals, .. Details(offer, survey)],
             Summary = new RequestSummary(finding, survey.Persons, columns, AnswersOf(offer), survey.Sites.Summary + pair),
-            FitsProject = survey is { Sites.IsHarmless: true, CloseCohort: null },
+            FitsProject = survey is { Sites.IsHarmless: true, CloseCohort: null, MayProbe: false },
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
         request = survey.Sites.AddTo(request, job.Sites);
@@ -130,7 +130,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             {
                 string outcome = Request.MaySettle ? "goes on without your site, and gives" : "fails with";
                 survey.Remarks.Add($"The cohort has fewer than {job.MinRows} persons. If you approve, the job {outcome} that reason.");
-                return survey with { Persons = $"{persons}, too few for this job" };
+                return survey with { Persons = $"{persons}, too few for this job", MayProbe = HasOwnFilter() || !Request.MaySettle };
             }
 
             return survey with
@@ -142,15 +142,21 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
         catch (Exception e) when (e is NoAnswerException || Refusals.IsExpected(e))
         {
             survey.Remarks.Add($"Your node cannot read this dataset for the job: {Refusals.Line(e)}");
-            return survey with { Persons = "Unknown, because your node cannot read it for this job" };
+            return survey with { Persons = "Unknown, because your node cannot read it for this job", MayProbe = true };
         }
     }
+
+    private bool HasOwnFilter() =>
+        Request.Where != ProjectTerms.Find(job.Offer.Project)?.Where || !string.IsNullOrWhiteSpace($"{Request.Derive}{Request.Complete}");
 
     /// <param name="Persons">See <see cref="RequestSummary.Persons"/>.</param>
     /// <param name="Sites">The job's sites against the earlier ones.</param>
     private sealed record Survey(string Persons, SiteComparison Sites)
     {
         public JobFinding? CloseCohort { get; init; }
+
+        /// <summary>Whether the job would fail for its rows. A filter can make that depend on one person, so no project covers it.</summary>
+        public bool MayProbe { get; init; }
 
         public List<string> Remarks { get; } = [];
     }

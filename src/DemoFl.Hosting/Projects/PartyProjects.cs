@@ -144,8 +144,9 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
 
         RequireWithinScope(offer, project);
         var sites = project.Terms.Sites;
-        bool hasStranger = order.Participants.Any(other => !sites.Any(site => consent.IsListed(site, other)));
-        if (hasStranger || order.Participants.Length > sites.Length)
+        bool hasUnlisted = order.Participants.Any(other => !sites.Any(site => consent.IsListed(site, other)));
+        var strangers = order.Participants.Select(other => consent.NameOf($"{other.Value}")).OfType<string>().Except(sites);
+        if (hasUnlisted || strangers.Any() || order.Participants.Length > sites.Length)
         {
             throw new NoAnswerException("the round has a party that is not among the project's sites");
         }
@@ -297,7 +298,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     private ProjectTable Read(JobOffer offer, ProjectConsent project, CancellationToken cancellation)
     {
         var written = LastWrite(offer);
-        var table = ProjectTable.Read(OpenTable(offer), ProjectRows.SchemaOf(project.Terms.Schema!), cancellation);
+        var table = ProjectTable.Read(OpenTable(offer), project.Terms, cancellation);
         if (_tables.Count >= MaxTables)
         {
             _tables.Clear();

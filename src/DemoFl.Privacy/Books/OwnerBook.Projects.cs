@@ -18,7 +18,7 @@ public sealed partial class OwnerBook
         using var fileLock = Lock();
         var log = LoadUsable();
         var use = log.UseOf(project);
-        if (key is not null && use.Charged.Contains(key))
+        if (key is not null && use.Asked.Concat(use.Charged).Contains(key))
         {
             return;
         }
@@ -35,8 +35,16 @@ public sealed partial class OwnerBook
         }
 
         var used = ProjectCounts.Combine(use.Used, cost, (before, added) => before + added);
-        string[] charged = key is null ? use.Charged : [.. use.Charged.Append(key).TakeLast(ProjectUse.MaxCharged)];
-        WriteNext(log.With(use with { Used = used, Charged = charged }));
+        if (key is not null && cost.Questions > 0)
+        {
+            use = use with { Asked = [.. use.Asked, key] };
+        }
+        else if (key is not null)
+        {
+            use = use with { Charged = [.. use.Charged.Append(key).TakeLast(ProjectUse.MaxCharged)] };
+        }
+
+        WriteNext(log.With(use with { Used = used }));
     }
 
     /// <summary>Records a version of the table before a project gets an answer from it.</summary>

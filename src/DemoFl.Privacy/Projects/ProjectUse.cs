@@ -3,14 +3,15 @@ namespace DemoFl.Privacy;
 /// <summary>A project's entry in a dataset's disclosure log.</summary>
 /// <param name="Id">The ID of its request.</param>
 /// <param name="Used">The use by all its jobs.</param>
-/// <param name="Charged">The keys of the newest charges. Repeating one of those, as after a crash, costs nothing.</param>
+/// <param name="Asked">The keys of its questions, whose number its limit bounds. Repeating one costs nothing.</param>
+/// <param name="Charged">The keys of its newest other charges. Repeating one of those, as after a crash, costs nothing.</param>
 /// <param name="Tables">A sketch of each version of the table that it has had answers from.</param>
-internal sealed record ProjectUse(string Id, ProjectCounts Used, string[] Charged, RowSetSketch.PersonSet[] Tables)
+internal sealed record ProjectUse(string Id, ProjectCounts Used, string[] Asked, string[] Charged, RowSetSketch.PersonSet[] Tables)
 {
-    /// <summary>Bounds the log, which is written at each charge. An older question counts again if it is repeated.</summary>
+    /// <summary>Bounds the log, which is written at each charge.</summary>
     public const int MaxCharged = 1_000;
 
-    public static ProjectUse None(string id) => new(id, new ProjectCounts(), Charged: [], Tables: []);
+    public static ProjectUse None(string id) => new(id, new ProjectCounts(), Asked: [], Charged: [], Tables: []);
 
     /// <summary>The entries of two logs, of which the later one has usually inherited the other's counts before.</summary>
     public static ProjectUse[] Merge(ProjectUse[] heir, ProjectUse[] earlier) =>

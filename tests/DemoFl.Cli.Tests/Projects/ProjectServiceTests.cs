@@ -90,6 +90,61 @@ public sealed class ProjectServiceTests
     }
 
     [Fact]
+    public async Task Table_OnePatientCorrectedAmongNewRowsOutsideTheCohort_TheNextQuestionWaits()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("where=age >= 40");
+        await service.AskAsync("task=table-one", "columns=age");
+        File.AppendAllLines(service.Folder["north.csv"], Enumerable.Range(1, 50).Select(dose => $"20,{dose},no"));
+        service.CorrectOnePatient();
+
+        uint job = await service.SubmitAsync("task=table-one", "columns=died");
+
+        await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
+        Assert.Contains("on a changed table", Assert.Single(service.Pending).Request.Title, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Reading_AcceptedWithAProject_NeedsItsOwnApprovalOutside()
+    {
+        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
+        string plain = service.Folder["schema.json"];
+        string other = service.Folder["other.json"];
+        const string Dose = "\"name\": \"dose\",";
+        File.WriteAllText(other, File.ReadAllText(plain).Replace(Dose, $"{Dose} \"missingValues\": [\"9999\"],", StringComparison.Ordinal));
+        await service.AskAsync("project=none", "task=statistics", $"schema={plain}");
+        await service.ApproveAsync($"schema={other}");
+        await service.AskAsync(Doses);
+
+        uint outside = await service.SubmitAsync("project=none", "task=statistics", $"schema={other}");
+
+        await service.FailureAsync(outside, "reading of a column needs approval");
+    }
+
+    [Fact]
+    public async Task Trees_InAProjectWithoutACohort_RunUnasked()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=training");
+
+        await service.AskAsync("task=trees", "rounds=1", "max-depth=1", "evaluate=false");
+
+        Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
+    }
+
+    [Fact]
+    public async Task Functions_TheirFilterKeepsTooFewPersons_TheOwnersSeeTheJob()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=functions");
+        await using var session = await service.OpenAsync("where=age == 55");
+
+        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+
+        Assert.All(service.Pending, request => Assert.Equal(RequestKind.Job, request.Request.Kind));
+    }
+
+    [Fact]
     public async Task Sites_OneFewerThanBefore_ASummaryWaitsInItsRoundAndGoesOn()
     {
         await using var service = await ProjectService.StartAsync(sites: 4);

@@ -53,9 +53,9 @@ internal sealed class TreesTask : JobTask
 
     public override Job Create(JobValues values)
     {
-        // A task with a filter is announced, so that owners see the filter before they join.
+        // A task with a filter is announced, so that owners see the filter before they join. So is one in a project, for its schema.
         var task = TaskOf(values);
-        return Create(values, task) with { Table = task.Filter is null ? null : task };
+        return Create(values, task) with { Table = task.Filter is null && !values.IsInProject() ? null : task };
     }
 
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
