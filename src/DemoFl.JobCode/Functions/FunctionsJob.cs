@@ -92,7 +92,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     public Task RequireReadyAsync(RoundOrder order, CancellationToken cancellation) =>
         Request.MaySettle
-            ? RunAsync(order.Content, order, abandon => HeavyWork.OnThreadOfItsOwn(() => RequireEnoughPersons(abandon)), cancellation)
+            ? RunAsync(order.Content, order, abandon => HeavyWork.OnThreadOfItsOwn<CallValue>(() => RequireEnoughPersons(abandon)), cancellation)
             : throw new NoAnswerException("the round has no call, and the job's sites may not settle");
 
     public void Halt()
@@ -133,7 +133,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     }
 
     /// <summary>Returns an empty result.</summary>
-    private CallValue RequireEnoughPersons(CancellationToken cancellation)
+    private MapValue RequireEnoughPersons(CancellationToken cancellation)
     {
         _job.Data.Digest(cancellation);
         if (_job.Data.Table?.Persons < _job.MinRows)
