@@ -22,9 +22,15 @@ public sealed class MessageTextTests
         // The tags of line formats between our processes, and of HTTP.
         ("LocalTrainers.cs", "line.StartsWith(Ready"),
         ("LocalTrainers.cs", "line.StartsWith(Failed"),
+        ("SealedChannel.cs", "line.StartsWith(Greeting"),
+        ("SlurmRuntime.cs", "line == StartedLine"),
+        ("SlurmRuntime.cs", "line.StartsWith(RefusedPrefix"),
+        ("SlurmRuntime.cs", "line.StartsWith(UnenforcedPrefix"),
         ("PageAccess.cs", "\"Bearer \""),
         ("Authenticator.cs", "StartsWith(Scheme"),
         ("AdminToken.cs", "StartsWith(Scheme"),
+        // The name of another program's option.
+        ("CodeRuntimes.cs", "\"--size \""),
         // The contents of files, and the names of units and curves.
         ("UnsupportedFormat.cs", "SQLite format 3"),
         ("SchemaText.cs", "FixedScaleGuard"),
@@ -32,6 +38,8 @@ public sealed class MessageTextTests
         ("TreeLogReader.cs", "TreeLogWriter.Name"),
         ("SignedRoster.cs", "SignatureMark"),
         ("KitTemplates.cs", "CommonPart"),
+        ("KitTemplates.cs", "CodePart"),
+        ("KitFolder.cs", "CodePart"),
         ("PageHead.cs", "head.Contains(Policy"),
         ("TableColumns.cs", "PandasName"),
         ("MissingCodes.cs", "not {c}"),

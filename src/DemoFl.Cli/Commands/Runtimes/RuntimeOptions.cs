@@ -14,7 +14,8 @@ internal sealed class RuntimeOptions
         {
             IsNested = true,
             HelpName = "KEY=VALUE",
-            Description = "A setting of a named runtime, which a job can choose for its code, as in statistics.rscript=Rscript (repeatable).",
+            Description =
+                "A setting of a named runtime, which a job can choose for its code, as in statistics.rscript=Rscript (repeatable).",
             DefaultValueFactory = _ => [],
         };
 
@@ -53,8 +54,7 @@ internal sealed class RuntimeOptions
 
     /// <summary>The message never quotes a value, which may be a secret.</summary>
     private static RuntimeEntry EntryOf(string text) =>
-        RuntimeEntry.Find(text)
-        ?? throw new CliException($"--runtimes is not NAME.KEY=VALUE. A runtime's name has {RuntimeKey.NameRule}.");
+        RuntimeEntry.Find(text) ?? throw new CliException($"--runtimes is not NAME.KEY=VALUE. A runtime's name has {RuntimeKey.NameRule}.");
 
     private static string Resolve(string text, string folder)
     {
@@ -74,7 +74,9 @@ internal sealed class RuntimeOptions
     }
 
     private static string ResolveImage(string image, string folder) =>
-        image.Split('@') is [var file, var digest] && Path.GetExtension(file) == ".sif" ? $"{ValuePaths.File(file, folder)}@{digest}" : image;
+        image.Split('@') is [var file, var digest] && Path.GetExtension(file) == ".sif"
+            ? $"{ValuePaths.File(file, folder)}@{digest}"
+            : image;
 }
 
 /// <summary>One value of one runtime's key.</summary>

@@ -25,7 +25,9 @@ internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : 
 
     /// <summary>The caller of <see cref="Start"/> disposes of it.</summary>
     private volatile CodeProcess? _relay;
-    private volatile string _told = Told;
+
+    /// <summary>The agent's reason for the server, if it has refused; or null.</summary>
+    private volatile string? _told;
     private long _submitted;
 
     public bool IsConfined => true;
@@ -68,8 +70,8 @@ internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : 
             throw new OperationCanceledException();
         }
 
-        string remedy = _told == Told ? "; check the runtime's key slurm, and that the compute nodes have its folder and demofl" : "";
-        throw new CodeException(_told, $"the code cannot start under Slurm ({_relay.LastLine}){remedy}");
+        string remedy = _told is null ? "; check the runtime's key slurm, and that the compute nodes have its folder and demofl" : "";
+        throw new CodeException(_told ?? Told, $"the code cannot start under Slurm ({_relay.LastLine}){remedy}");
     }
 
     private string Carry(string path, string target, bool isWritable)
