@@ -98,8 +98,17 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public bool IsApproved(string id) => source.Approvals.StateOf(id) == RequestState.Approved;
 
     /// <summary>The version of the table for which the owner has approved a plan; null without an approval.</summary>
-    public string? ApprovedVersionOf(OwnerRequest plan) =>
-        source.Approvals.Find(plan) is { State: RequestState.Approved } approved && approved.Terms == plan.Terms ? approved.Version : null;
+    public string? ApprovedVersionOf(OwnerRequest plan)
+    {
+        if (source.Approvals.Find(plan) is not { State: RequestState.Approved } approved || approved.Terms != plan.Terms)
+        {
+            return null;
+        }
+
+        // The owner may have lowered the project's risk since the node joined the job.
+        bool isWithdrawn = approved.PassedAt is { } risk && source.Project?.Accepts(risk) == false;
+        return isWithdrawn ? null : approved.Version;
+    }
 
     /// <summary>Whether the owner has approved a plan whose request mentioned its cohort flows.</summary>
     public bool CoversFlowsOf(OwnerRequest plan) =>
