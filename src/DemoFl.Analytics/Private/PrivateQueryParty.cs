@@ -27,6 +27,8 @@ internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartyS
             throw new NoAnswerException($"the query is for {query.Subject}, and the round is for another task");
         }
 
+        source().Project?.RequireColumns(layout.Schema, layout.Fields);
+
         // Each round has fresh noise, and so is another answer.
         source().Project?.Charge(new Privacy.ProjectCounts(Questions: query.Sites == 0 ? 0 : 1), key: null);
         if (_read?.Schema != query.Schema)

@@ -100,7 +100,8 @@ internal sealed class ProjectConsent(ProjectTerms terms, Func<OwnerTableSource> 
         return named is [] ? "" : $"; it concerns the earlier {Prose.List(named.Select(text => $"'{text}'"), limit: 2)}";
     }
 
-    private void RequireColumns(TableSchema schema, IReadOnlyList<int> fields)
+    /// <summary>Returns if the project has these fields now. A task that keeps its rows between rounds calls this in each.</summary>
+    public void RequireColumns(TableSchema schema, IReadOnlyList<int> fields)
     {
         if (new ProjectRows(terms, RequireScope()).ObjectionToColumns(schema, fields) is { } objection)
         {

@@ -49,6 +49,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
         }
 
+        source().Project?.RequireColumns(plan.Schema, plan.Fields);
         var (_, log, query) = Read(order, plan, cancellation);
         query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;
