@@ -51,6 +51,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
         var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
         var lastWriteAtOpening = dataset.LastWrite();
+        Consent.Projects.Reopen(offer);
         var budget = host.Owner.Budget;
         var calls = offer.Declaration.CallsFunctions() ? OpenCode(offer) as FunctionsJob : null;
         var view = CreateView(dataset, offer) with { Calls = calls };

@@ -28,6 +28,9 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     /// <summary>The table of each project as it was last read, by the project's ID.</summary>
     private readonly ConcurrentDictionary<string, ReadTable> _tables = new();
 
+    /// <summary>The table with which each training job was joined, until an answer has entered it in the disclosure log.</summary>
+    private readonly ConcurrentDictionary<RunId, ProjectTable> _trained = new();
+
     public ProjectReports Reports { get; } = new(host.Owner.State, host.NameOf(party), host.Clock ?? TimeProvider.System);
 
     private TimeProvider Clock => host.Clock ?? TimeProvider.System;
@@ -71,6 +74,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
                 var table = TableAtJoin(offer, project);
                 ColumnReadings.AcceptWith(project.Terms.Request, OpenTable(offer), ProjectRows.SchemaOf(schema), table.Fields);
                 RequireKnownVersion(offer, project, table);
+                KeepForTraining(offer, table);
             }
         }
         catch (NoAnswerException refusal)
@@ -84,6 +88,9 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             throw Unreadable(e);
         }
     }
+
+    /// <summary>Notes that a job's dataset is opened afresh, and so will be read again.</summary>
+    public void Reopen(JobOffer offer) => _trained.TryRemove(offer.Run, out _);
 
     /// <summary>Counts a filter of a job's code as a question, unless it is the project's cohort.</summary>
     /// <exception cref="NodeRefusedException">The project has no question left.</exception>
@@ -146,9 +153,17 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         var job = JobOf(offer);
         if (project.Terms.Schema is not null && !job.IsProposal)
         {
+            bool isExact = answer is not BlankAnswer && answer.Exemption != LogExemption.NoData && offer.Terms.Noise is null;
+            if (isExact && _trained.TryGetValue(offer.Run, out var trained))
+            {
+                RequireKnownVersion(offer, project, trained);
+                ExactGroup.Enter(() => book.EnterTable(project.Id, trained.Persons));
+                _trained.TryRemove(offer.Run, out _);
+            }
+
             var table = CurrentTable(offer, project) ?? Read(offer, project, CancellationToken.None);
             RequireKnownVersion(offer, project, table);
-            if (answer is not BlankAnswer && answer.Exemption != LogExemption.NoData && offer.Terms.Noise is null)
+            if (isExact)
             {
                 ExactGroup.Enter(() => book.EnterTable(project.Id, table.Persons));
             }
@@ -249,6 +264,20 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             var written = LastWrite(offer);
             var waiting = source with { Await = pending => source.Await?.Invoke(pending with { IsOutdated = () => LastWrite(offer) != written }) };
             waiting.Consent.RequireFurther(request);
+        }
+    }
+
+    /// <summary>Training keeps the rows that it reads when it joins, so its answers are from them whatever the file has later.</summary>
+    private void KeepForTraining(JobOffer offer, ProjectTable table)
+    {
+        if (_trained.Count >= MaxTables)
+        {
+            _trained.Clear();
+        }
+
+        if (offer.Terms.HasWeights)
+        {
+            _trained.TryAdd(offer.Run, table);
         }
     }
 
