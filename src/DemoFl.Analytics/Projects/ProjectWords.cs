@@ -95,8 +95,8 @@ internal static class ProjectWords
 
         return new(
             Risk.Medium,
-            "Answers are exact. Rare or missing values, small differences between groups, and survival curves can expose single "
-                + "persons' values, without names.",
+            "Answers are exact. A rare combination of values, a missing value or a survival curve can expose one person's values. "
+                + "Anyone who knows that person can find them.",
             Advice
         );
     }
@@ -111,11 +111,13 @@ internal static class ProjectWords
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Medium)
         {
-            yield return "Findings of medium risk, which are logged: persons set apart by a missing, rare or extreme value; groups or "
-                + "conditions that differ by two or more persons; single events in a survival curve; estimates that may be your site's "
-                + "own; and computed columns or supplied models that your node cannot fully test.";
-            yield return "Such a finding exposes a person's values if the other sites have no similar person. An analyst who designs a "
-                + "computed column or a model for that purpose can also read a chosen person's values.";
+            yield return "Findings of medium risk, which are logged: persons set apart by a missing, rare or extreme value, or by a rare "
+                + "combination of values; groups or conditions that differ by two or more persons; counts of a filter's conditions that "
+                + "set a person apart; random intercepts for groups of a unique size; single events in a survival curve; estimates that "
+                + "may be your site's own; and computed columns or supplied models that your node cannot fully test.";
+            yield return "If the other sites have no similar person, an analyst who knows what sets one apart can compute that person's "
+                + "exact values, even from one ordinary model or two tables. With a computed column or a model that is designed for it, "
+                + "the analyst can choose the person. To be asked first, narrow the project to risk=low.";
         }
 
         if (scope.Work.Contains(ProjectWork.Training))

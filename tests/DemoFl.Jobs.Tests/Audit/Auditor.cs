@@ -1,6 +1,7 @@
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Reporting;
 using MathNet.Numerics.LinearAlgebra;
 
@@ -38,6 +39,12 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     /// <summary>Whether the owners state that each row is a different person.</summary>
     public bool CountsRows { get; init; }
 
+    /// <summary>The highest risk that passes unasked in the project that has the questions; null for questions outside a project.</summary>
+    public Risk? ProjectRisk { get; init; }
+
+    /// <summary>The findings that the patient's site has logged as passed in the project, with either load.</summary>
+    public SortedSet<string> Passed { get; } = [];
+
     public int Answered { get; private set; }
 
     /// <summary>Those of the answers that have figures of single sites.</summary>
@@ -57,7 +64,10 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     {
         Refusals.Clear();
         var finding = await AttemptAsync(probes);
-        for (int attempt = 1; isProtected && finding == Finding.TellingRefusal && attempt < Attempts; attempt++)
+
+        // A project's questions are plans, for which no site drops rows.
+        int attempts = ProjectRisk is null ? Attempts : 1;
+        for (int attempt = 1; isProtected && finding == Finding.TellingRefusal && attempt < attempts; attempt++)
         {
             finding = await AttemptAsync(probes);
         }
@@ -70,7 +80,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
         Answered = runs[0].Count(sums => sums is not null);
         Released = runs[0].Where((sums, i) => probes[i].IsBySite && sums is not null).Count();
-        if (probes.Zip(runs[0]).Any(asked => asked is ({ NeedsApproval: true }, not null)))
+        if (ProjectRisk != Risk.Medium && probes.Zip(runs[0]).Any(asked => asked is ({ NeedsApproval: true }, not null)))
         {
             return Finding.Unapproved;
         }
@@ -144,6 +154,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
         sites.Consents = Array.Exists(probes, probe => probe.IsBySite) ? [true, true, true] : null;
         var changing = Array.Exists(probes, probe => probe.Without is not null) ? new ChangingSites(folder, sites) : null;
+        var project = ProjectRisk is { } risk ? new ProjectSites(folder, sites, risk) : null;
         foreach (var probe in probes)
         {
             // A filter's refusal comes from the log's rule on counts, which only the need for an approval keeps from telling.
@@ -154,13 +165,15 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             {
                 if (probe.Kind == "filter")
                 {
-                    await sites.BeginAsync($"{probe}");
+                    await (project?.BeginAsync($"{probe}") ?? sites.BeginAsync($"{probe}"));
                     answers.Add([]);
                     continue;
                 }
 
                 string asked = string.Concat("abcd".Where((_, site) => site != probe.Without));
-                var result = await (changing?.ResultAsync(asked, $"{probe}") ?? sites.AskAsync($"{probe}"));
+                var result = await (
+                    project?.AskAsync($"{probe}") ?? changing?.ResultAsync(asked, $"{probe}") ?? sites.AskAsync($"{probe}")
+                );
                 if (probe.IsBySite)
                 {
                     answers.Add(SiteSumsOf(probe, result));
@@ -176,6 +189,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             }
         }
 
+        Passed.UnionWith(project?.FindingsAt(table.Sites[table.Patient]) ?? []);
         return [.. answers];
     }
 

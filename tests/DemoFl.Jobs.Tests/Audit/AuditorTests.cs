@@ -8,9 +8,9 @@ namespace DemoFl.Jobs.Tests.Audit;
 public sealed class AuditorTests(ITestOutputHelper output)
 {
     /// <summary>Enough rows to pass every minimum count of rows.</summary>
-    private const int Visits = 50;
+    internal const int Visits = 50;
 
-    private static readonly Dictionary<string, Probe[]> Routes = new()
+    internal static readonly Dictionary<string, Probe[]> Routes = new()
     {
         ["one model"] = [new("formula", ["a", "near"])],
         ["one model of numbers"] = [new("target", ["a", "count"])],

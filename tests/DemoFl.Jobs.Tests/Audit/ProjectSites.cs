@@ -1,0 +1,142 @@
+using DemoFl.Analytics.Plans;
+using DemoFl.Analytics.Projects;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Reporting;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs.Tests.Audit;
+
+/// <summary>Sites whose owners have approved a project on the planted table, and decide nothing else. A wait is a refusal here.</summary>
+internal sealed class ProjectSites
+{
+    private static readonly string[] Names = ["site-0", "site-1", "site-2"];
+
+    private readonly TemporaryFolder _folder;
+    private readonly Hospitals _hospitals;
+    private readonly ProjectTerms _terms;
+    private readonly OwnerTableSource[] _tables;
+    private RunId _run;
+
+    public ProjectSites(TemporaryFolder folder, Hospitals hospitals, Risk risk)
+    {
+        _folder = folder;
+        _hospitals = hospitals;
+        _terms = TermsOf(folder, risk);
+        _tables = [.. Names.Select((_, site) => hospitals.SourceOf(site))];
+        folder.Write("project.json", _terms.Text);
+        var schema = ProjectRows.SchemaOf(_terms.Schema!);
+        foreach (var table in _tables)
+        {
+            table.Approvals.Submit(_terms.Request);
+            table.Approvals.Decide(table.Approvals.Find(_terms.Request)!, RequestState.Approved);
+            ColumnReadings.AcceptWith(_terms.Request, table, schema, ProjectRows.FieldsOf(schema));
+        }
+    }
+
+    /// <summary>A project with every column and the usual limits.</summary>
+    public static ProjectTerms TermsOf(TemporaryFolder folder, Risk risk)
+    {
+        string[] keys =
+        [
+            "name=audit",
+            "purpose=An audit",
+            $"sites={string.Join(',', Names)}",
+            $"schema={folder.Write("project.schema.json", PlantedTable.SchemaOf(Reading.WithCentres))}",
+            "ends=2999-12-31",
+            "work=studies,training",
+            $"risk={risk}".ToLowerInvariant(),
+        ];
+        return ProjectFile.Read(path: null, keys, "analyst", DateOnly.MinValue);
+    }
+
+    /// <summary>The findings that a site has logged as passed.</summary>
+    public IEnumerable<string> FindingsAt(int site) =>
+        AskedQuestion.Read(_tables[site].Book).Select(asked => asked.Finding).OfType<string>();
+
+    /// <exception cref="NoAnswerException">The question is refused, or waits for an owner.</exception>
+    public async Task<TaskResult> AskAsync(string question)
+    {
+        var values = ValuesOf(question);
+        var (job, parties) = Join(values);
+        var state = job.Begin!;
+        while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion asked })
+        {
+            var (order, sum) = await SumAsync(parties, asked.Terms, state);
+            state = job.About.Take(state, order, sum).State;
+        }
+
+        return job.About.Next(state) is NextStep.End { Succeeded: false } end
+            ? throw new NoAnswerException(end.Reason)
+            : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+    }
+
+    /// <summary>Has every site answer the first round of trees.</summary>
+    public async Task BeginAsync(string question)
+    {
+        var (job, parties) = Join(ValuesOf(question));
+        var asked = (SubjectQuestion)((NextStep.Ask)job.About.Next(job.Begin!)).Question;
+        await SumAsync(parties, asked.LegacyTerms ?? asked.Terms, job.Begin!);
+    }
+
+    /// <summary>As a node does when it joins, the project approves the plan in place of the owner.</summary>
+    private static void RequirePassed(PlanOffer offer, OwnerTableSource table)
+    {
+        var request = new PlanReview(offer, table, default).ToRequest();
+        table.Consent.DecideByProject(request);
+        if (table.Approvals.Submit(request) != RequestState.Approved)
+        {
+            throw new NoAnswerException("the question waits for an owner");
+        }
+    }
+
+    private JobValues ValuesOf(string question) =>
+        _hospitals.ValuesOf($"{question} | sites={string.Join(',', Names)} | project={_folder["project.json"]}");
+
+    private (Relay.Job Job, Dictionary<string, IPartySubject>[] Parties) Join(JobValues values)
+    {
+        var job = JobFactory.Make(values);
+        _run = new RunId(_run.Value + 1);
+        return job.Description.Objection is { } objection ? throw new NoAnswerException(objection) : (job, [.. _tables.Select(HandlersAt)]);
+
+        Dictionary<string, IPartySubject> HandlersAt(OwnerTableSource table, int site)
+        {
+            var dataset = new PartyDataset(_ => [], () => table, 10, KeepsBook: true)
+            {
+                Filter = job.Table?.FilterText,
+                Plan = StudyPlan.Find(job.Description.Plan) is { } plan ? new PlanOffer(plan, Names[site]) : null,
+                Project = new ProjectConsent(_terms, () => table, _run, TimeProvider.System),
+            };
+            if (dataset.Plan is { } offer)
+            {
+                RequirePassed(offer, dataset.LoggedSource());
+            }
+
+            return TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset);
+        }
+    }
+
+    private async Task<(SubjectOrder, RoundSum)> SumAsync(
+        Dictionary<string, IPartySubject>[] parties,
+        SubjectTerms terms,
+        SubjectState state
+    )
+    {
+        var order = _hospitals.OrderOf(terms);
+        var ids = order.Participants;
+        order = order with { Run = _run, Participants = [.. ids.OrderBy(id => id.Value)] };
+        var sum = new RingVector(RingWidth.Bits64, order.Length);
+        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
+        foreach (var (party, id) in parties.Zip(ids))
+        {
+            var vector = new RingVector(RingWidth.Bits64, order.Length);
+            var answer = await party[terms.Subject].AnswerAsync(order, new SigningNode(state, id), default);
+            answer.Write(vector, lanes);
+            sum.Add(vector);
+        }
+
+        return (order, new RoundSum(ids.Length, sum, lanes, []));
+    }
+}
