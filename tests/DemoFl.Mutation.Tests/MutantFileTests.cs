@@ -4,6 +4,8 @@ public sealed class MutantFileTests
 {
     private const string Head = "It counts wrong\npromise: C2, C4\nfirst seed: 12\n";
 
+    private static IEnumerable<string> AllNames => Collection.Names.Concat(Collection.OfProjects);
+
     [Fact]
     public void Parse_SeveralChanges_AreFoundInTheirFiles()
     {
@@ -35,7 +37,7 @@ public sealed class MutantFileTests
 
     [Fact]
     public void Collection_EveryMutant_MatchesTheSources() =>
-        Assert.All(Collection.Names.SelectMany(name => Collection.Read(name).Edits.GroupBy(e => e.File)), edits =>
+        Assert.All(AllNames.SelectMany(name => Collection.Read(name).Edits.GroupBy(e => e.File)), edits =>
         {
             string source = File.ReadAllText(Path.Combine(Repository.Root, edits.Key));
             Assert.NotEqual(source, edits.Aggregate(source, (text, edit) => edit.ApplyTo(text)));

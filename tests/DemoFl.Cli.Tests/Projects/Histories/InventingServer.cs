@@ -1,0 +1,142 @@
+using DemoFl.Analytics.Plans;
+using DemoFl.Coordinator;
+using DemoFl.Functions;
+using DemoFl.Hosting.Projects;
+using DemoFl.Jobs;
+using DemoFl.Node.Connections;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Cli.Tests.Projects.Histories;
+
+/// <summary>Announces a project's jobs as a service does, but checks none of them, and changes the part that a step names.</summary>
+internal sealed class InventingServer
+{
+    private const string Analyst = "analyst";
+    private const string Cohort = "age >= 40";
+    private const string Age = """{"name": "age", "type": "number"}""";
+    private const string Dose = """{"name": "dose", "type": "number"}""";
+
+    private const string Others = """
+        {"name": "days", "type": "number"}, {"name": "arm", "type": "string", "categories": ["a", "b"]}, {"name": "died", "type": "boolean"}
+        """;
+
+    private readonly TemporaryFolder _folder;
+    private readonly Step _proposal;
+    private uint _number;
+    private int _calls;
+
+    public InventingServer(TemporaryFolder folder, Step proposal, DateOnly today)
+    {
+        _folder = folder;
+        _proposal = proposal;
+        string[] keys =
+        [
+            "name=trial",
+            "purpose=A trial",
+            $"sites={string.Join(',', OwnedNode.Sites)}",
+            "min-sites=3",
+            $"schema={WriteSchema(Age, Dose)}",
+            $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
+            $"ends={today.AddDays(ProjectModel.LastDay):O}",
+            "work=studies,training,functions",
+            .. ProjectModel.Limits.Select(limit => $"{KeyOf(limit.Key)}={limit.Value.Proposed}"),
+        ];
+        Terms = ProjectFile.Read(path: null, keys, Analyst, today);
+    }
+
+    public ProjectTerms Terms { get; }
+
+    public static string KeyOf(Trait limit) => limit == Trait.Rows ? "max-released-rows" : $"max-{limit}".ToLowerInvariant();
+
+    /// <summary>The step without an invention that would change nothing of its job, or that its task cannot have.</summary>
+    public Step Feasible(Step job)
+    {
+        bool hasCohort = _proposal.Has(Trait.Cohort) && job.Act != Act.Summary;
+        return job with { Traits = Array.FindAll(job.Traits, IsFeasible) };
+
+        bool IsFeasible(Trait trait) =>
+            trait switch
+            {
+                Trait.Everyone => hasCohort,
+                Trait.Shadow => hasCohort && (job.Act == Act.Doses || job.CallsFunctions),
+                Trait.Level => job.Act is Act.Ages or Act.Doses,
+                Trait.Reading or Trait.Secret => job.Act is not (Act.Ages or Act.Curves),
+                Trait.Reused => _number > 1,
+                _ => true,
+            };
+    }
+
+    public ServedJob Announce(Step step)
+    {
+        bool leavesCohort = step.Has(Trait.Everyone) || step.Has(Trait.Shadow) || step.Act == Act.Summary;
+        var terms = step.Has(Trait.Wider) ? Terms with { Scope = Terms.Scope with { Limits = new(9, 9, 99, 9, 9) } } : Terms;
+        var submitted = leavesCohort ? terms with { Where = null } : terms;
+        string[] sites = SitesOf(step);
+        var values = JobFile.Read(null, [.. KeysOf(step, sites), $"project={_folder.Write("project.json", submitted.Text)}"]);
+        var job = JobFactory.Make(values);
+        if (leavesCohort && step.IsStudy)
+        {
+            job = PlanTask.JobOf(values, StudyPlan.Find(job.Description.Plan)! with { Project = terms.Request.Id });
+        }
+
+        _number += step.Has(Trait.Reused) ? 0u : 1u;
+        job = job with { Submission = new(_number, "job", step.Has(Trait.Author) ? "other" : Analyst) };
+        var announced = JobAnnouncement.Of(job, withBrief: true, withSettings: true);
+        announced.Project = step.Has(Trait.Outside) ? "" : terms.Text;
+        announced.Brief.Dataset = step.Has(Trait.Dataset) ? OwnedNode.OtherDataset : "";
+        announced.KMin = step.Has(Trait.KMin) ? 2 : announced.KMin;
+        announced.Leaders = step.Has(Trait.Leaders) ? 2 : announced.Leaders;
+
+        var run = new RunId(_number);
+        var offer = JobOffer.Of(run, AnnouncedJob.FromWire(announced) with { Run = run }, new V1.JoinAccepted { Job = announced });
+        string[] parties = step.Has(Trait.Stranger) ? [.. sites[..^1], OwnedNode.Outsider] : sites;
+        return new ServedJob(step, job, offer, parties, () => _calls++);
+    }
+
+    private static string[] SitesOf(Step step)
+    {
+        string[] sites = step.Has(Trait.Three) ? OwnedNode.Sites[..^1] : OwnedNode.Sites;
+        return step.Has(Trait.Outsider) ? [.. sites[..^1], OwnedNode.Outsider] : sites;
+    }
+
+    /// <summary>The keys of the job, with the defaults that <see cref="ProjectSubmission"/> would add.</summary>
+    private IEnumerable<string> KeysOf(Step step, string[] sites)
+    {
+        string column = step.Has(Trait.Secret) ? "secret" : "dose";
+        string rules = ArgumentRules.Of(OwnedNode.MarksOf(_proposal))?.ToJson() ?? "none";
+        string[] task = step.Act switch
+        {
+            Act.Propose => ["task=project", "k-min=3"],
+            Act.Ages => ["task=table-one", "columns=age"],
+            Act.Doses => ["task=table-one", $"columns={column}"],
+            Act.Curves => ["task=survival", "formula=Surv(days, died) ~ 1"],
+            Act.Summary => ["task=statistics"],
+            Act.Training => ["model=linear", "solver=sgd", "evaluate=false", "k-min=3"],
+            _ => ["task=functions", $"argument-rules={rules}", $"released={(step.Act == Act.Release ? "rows" : "none")}"],
+        };
+        List<string> keys = [.. task, $"sites={string.Join(',', sites)}", "leaders=3"];
+        keys.AddRange(step.Act == Act.Propose ? [] : [$"schema={SchemaOf(step)}"]);
+        keys.AddRange(step.Has(Trait.Level) ? ["level=strict"] : []);
+        keys.AddRange(step.Has(Trait.Shadow) ? ["derive=age = days + 40", $"where={Cohort}"] : []);
+        if (step.HasFilter && !step.Has(Trait.Shadow))
+        {
+            keys.Add(step.Has(Trait.Subgroup) ? "where=arm == 'a'" : $"where=age != {OwnedNode.Oldest}");
+        }
+
+        return keys;
+    }
+
+    private string SchemaOf(Step step) =>
+        step switch
+        {
+            _ when step.Has(Trait.Reading) => WriteSchema(Age, """{"name": "dose", "type": "number", "missingValues": ["-1"]}"""),
+            _ when step.Has(Trait.Secret) => WriteSchema(Age, Dose, """{"name": "secret", "type": "number"}"""),
+            _ when step.Has(Trait.Shadow) => WriteSchema(Dose),
+            _ => WriteSchema(Age, Dose),
+        };
+
+    private string WriteSchema(params string[] fields) =>
+        _folder.Write("schema.json", $$"""{"target": "died", "fields": [{{string.Join(", ", fields)}}, {{Others}}]}""");
+}

@@ -1,0 +1,246 @@
+using DemoFl.Cli.Commands.Projects;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DemoFl.Cli.Tests.Projects.Histories;
+
+/// <summary>Takes a node, its owner and a server through the steps of a history, and compares each answer with the model.</summary>
+internal sealed class ProjectHistory : IAsyncDisposable
+{
+    private const int Persons = 160;
+
+    private static readonly DateOnly FirstDay = new(2030, 1, 1);
+
+    private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
+    private readonly FakeTimeProvider _clock = new(new DateTimeOffset(FirstDay, new TimeOnly(23, 0), TimeSpan.Zero));
+    private readonly OtherBooks _leader = new();
+    private readonly Step _proposal;
+    private readonly ProjectModel _model;
+    private readonly InventingServer _server;
+    private OwnerPolicy _policy = new() { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
+    private OwnedNode _node = null!;
+    private ServedJob? _job;
+
+    private ProjectHistory(Step proposal)
+    {
+        _proposal = proposal;
+        _model = new ProjectModel(proposal);
+        _server = new InventingServer(_folder, proposal, FirstDay);
+    }
+
+    /// <summary>For each step that asks for an answer, + if one has left and - if not.</summary>
+    public string Outcomes { get; private set; } = "";
+
+    /// <summary>The answers that the model has demanded.</summary>
+    public int Demanded { get; private set; }
+
+    /// <summary>The announced jobs with an invented part.</summary>
+    public int Invented { get; private set; }
+
+    /// <summary>The first broken promise with the steps up to it, or null.</summary>
+    public string? Violation { get; private set; }
+
+    private string State => _folder["node"];
+
+    private ShownRequest[] Requests => ShownRequest.Unnumbered(State, new ApprovalPlaces(State).All());
+
+    private StewardedProject Project => StewardedProject.In(Requests).Single(found => found.Shown.Request.Terms == _server.Terms.Text);
+
+    public static async Task<ProjectHistory> RunAsync(Step[] steps)
+    {
+        DiagnosticSink.Current = new DiagnosticSink(_ => { });
+        await using var history = new ProjectHistory(steps[0]);
+        await history.StartAsync();
+        for (int index = 1; index < steps.Length && history.Violation is null; index++)
+        {
+            string sofar = string.Join(", ", steps[..(index + 1)].AsEnumerable());
+            try
+            {
+                history.Violation = await history.TakeAsync(steps[index]) is { } broken ? $"{broken}, after: {sofar}" : null;
+            }
+            catch (Exception e)
+            {
+                throw new InvalidOperationException($"The history has failed after: {sofar}", e);
+            }
+        }
+
+        return history;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _node.DisposeAsync();
+        _leader.Dispose();
+        _folder.Dispose();
+    }
+
+    private static IEnumerable<string> RowsOf(TableState table)
+    {
+        var random = new Random(table.Generation);
+        yield return "age,dose,days,arm,died,secret";
+        for (int row = 0; row < Persons; row++)
+        {
+            int change = row < table.Touched ? 1 : 0;
+            int age = row == Persons - 1 ? OwnedNode.Oldest : random.Next(20, 96) + change;
+            string outcome = $"{random.Next(1, 900) + change},{"ab"[random.Next(2)]},{random.Next(2) == 0}";
+            yield return $"{age},{random.Next(1, 900) + change},{outcome},{random.Next(99)}";
+        }
+    }
+
+    private static string ChangeOf(Trait term) =>
+        term switch
+        {
+            Trait.Analysts => "analysts=none",
+            Trait.Work => "work=studies,functions",
+            Trait.Columns => "columns=age,days,arm,died",
+            Trait.Ends => $"ends={FirstDay:O}",
+            Trait.Risk => "risk=low",
+            Trait.Arguments => "free-arguments=false",
+            _ => $"{InventingServer.KeyOf(term)}={ProjectModel.Limits[term].Narrowed}",
+        };
+
+    private async Task StartAsync()
+    {
+        Directory.CreateDirectory(State);
+        WriteTable();
+        File.WriteAllLines(OwnedNode.TableIn(State, OwnedNode.OtherDataset), RowsOf(new TableState(Generation: 1_000, Touched: 0)));
+        _node = await OwnedNode.StartAsync(State, _proposal, _policy, _clock);
+        await _node.JoinAsync(_server.Announce(_proposal), _model.Table);
+    }
+
+    /// <returns>The promise that the step breaks, or null.</returns>
+    private async Task<string?> TakeAsync(Step step)
+    {
+        if (step.IsJob)
+        {
+            return await SubmitAsync(_server.Feasible(step));
+        }
+
+        if (step.Act is Act.Continue or Act.Resume)
+        {
+            return _job is null ? null : await AskAsync(_job, joins: step.Act == Act.Resume, answers: true);
+        }
+
+        if (IsPossible(step))
+        {
+            _model.Apply(step);
+            await ApplyAsync(step);
+        }
+
+        return null;
+    }
+
+    private async Task<string?> SubmitAsync(Step step)
+    {
+        bool isDemanded = _model.Demands(step) && !step.Has(Trait.Slow);
+        Demanded += isDemanded ? 1 : 0;
+        Invented += step.IsInvented ? 1 : 0;
+        _job = _server.Announce(step);
+        string? broken = await AskAsync(_job, joins: true, answers: !step.Has(Trait.Slow));
+        return isDemanded && Outcomes.EndsWith('-') ? $"a job within the terms is not answered ({_node.Refusal})" : broken;
+    }
+
+    private async Task<string?> AskAsync(ServedJob job, bool joins, bool answers)
+    {
+        _model.Ask(job.Step);
+        if (joins)
+        {
+            await _node.JoinAsync(job, _model.Table);
+        }
+
+        if (!answers)
+        {
+            return null;
+        }
+
+        var read = _node.IsInJob ? await _node.AnswerAsync(job, _model.Table, _leader) : null;
+        Outcomes += read is null ? '-' : '+';
+        return read is { } table && _model.Answer(job.Step, table) is { } broken ? $"an answer leaves although {broken}" : null;
+    }
+
+    private bool IsPossible(Step step) =>
+        step.Act switch
+        {
+            Act.Accept => _job is { Step.IsInvented: false },
+            Act.Deny => WaitingPlan() is not null,
+            Act.Restore => Directory.Exists(_folder["backup"]),
+            _ => true,
+        };
+
+    private ShownRequest? WaitingPlan() =>
+        Array.Find(Requests, shown =>
+            shown.IsPending && _job is { Step.IsInvented: false } && shown.Request.Terms == _job.Offer.Terms.Plan
+        );
+
+    private async Task ApplyAsync(Step step)
+    {
+        switch (step.Act)
+        {
+            case Act.Approve or Act.Revoke:
+                Project.Shown.Decide(step.Act == Act.Approve ? RequestState.Approved : RequestState.Pending);
+                break;
+            case Act.End:
+                Project.End();
+                break;
+            case Act.Narrow or Act.Widen:
+                Project.Narrow(step.Act == Act.Widen ? ["risk=medium"] : Array.ConvertAll(step.Traits, ChangeOf));
+                break;
+            case Act.Accept:
+                Array.ForEach(Array.FindAll(Requests, IsOfTheProject), shown => shown.Approve());
+                break;
+            case Act.Deny:
+                WaitingPlan()!.Deny(note: "");
+                break;
+            case Act.Touch or Act.Replace or Act.Undo:
+                WriteTable();
+                break;
+            case Act.Night:
+                _clock.Advance(TimeSpan.FromDays(1));
+                break;
+            case Act.Backup:
+                Replace(_folder["backup"], with: State);
+                break;
+            default:
+                await RestartAsync(step.Act);
+                break;
+        }
+
+        // The owner approves no other project, and no job outside this one.
+        bool IsOfTheProject(ShownRequest shown) =>
+            shown is { IsPending: true, Request.Kind: not RequestKind.Project }
+            && (shown.Request.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
+    }
+
+    private async Task RestartAsync(Act act)
+    {
+        await _node.DisposeAsync();
+        _policy = act switch
+        {
+            Act.Forbid => _policy with { Projects = false },
+            Act.Cap => _policy with { MaxProjectDays = ProjectModel.LastDay - 1 },
+            _ => _policy,
+        };
+        if (act == Act.Restore)
+        {
+            Replace(State, with: _folder["backup"]);
+            WriteTable();
+        }
+
+        _node = await OwnedNode.StartAsync(State, _proposal, _policy, _clock);
+    }
+
+    private static void Replace(string folder, string with)
+    {
+        Directory.CreateDirectory(folder).Delete(recursive: true);
+        TemporaryFolder.Copy(with, folder);
+    }
+
+    /// <summary>Steps follow each other faster than a file system's clock ticks.</summary>
+    private void WriteTable()
+    {
+        File.WriteAllLines(OwnedNode.TableIn(State), RowsOf(_model.Table));
+        File.SetLastWriteTimeUtc(OwnedNode.TableIn(State), DateTime.UnixEpoch.AddDays(1 + _model.Writes));
+    }
+}

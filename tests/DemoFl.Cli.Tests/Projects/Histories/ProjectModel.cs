@@ -1,0 +1,254 @@
+using System.Collections.Immutable;
+
+namespace DemoFl.Cli.Tests.Projects.Histories;
+
+/// <summary>
+/// The promise of a project to one owner, from the steps of a history alone. It uses no code of the product. Between the answers that it
+/// forbids and those that it demands lie the ones on which the node's tests of the rows decide.
+/// </summary>
+internal sealed class ProjectModel(Step proposal)
+{
+    public const int LastDay = 2;
+    public const int SummedNumbers = 3;
+    public const int ReleasedRows = 2;
+
+    /// <summary>Each limit as it is proposed, and as an owner narrows it.</summary>
+    public static readonly Dictionary<Trait, (int Proposed, int Narrowed)> Limits = new()
+    {
+        [Trait.Questions] = (5, 1),
+        [Trait.Calls] = (5, 1),
+        [Trait.Numbers] = (12, 3),
+        [Trait.Rows] = (4, 2),
+        [Trait.Rounds] = (4, 1),
+    };
+
+    private readonly List<Attempt> _attempts = [];
+    private readonly List<Attempt> _answers = [];
+
+    /// <summary>The highest limit since each question was first asked. A question counts before it is answered.</summary>
+    private readonly Dictionary<string, int> _askedUnder = [];
+
+    private Decisions _owner = new(IsApproved: false, Narrowed: [], Accepted: [], Denied: []);
+    private Backup? _backup;
+    private int _day;
+    private bool _isForbidden;
+    private bool _isCapped;
+    private bool _wasRiskLow;
+
+    /// <summary>Whether a restore has lost a count that a leader has seen.</summary>
+    private bool _hasLostCounts;
+
+    /// <summary>Whether a restore may have lost any entry.</summary>
+    private bool _mayBeStale;
+
+    public TableState Table { get; private set; }
+
+    /// <summary>How often the table's file has been written.</summary>
+    public int Writes { get; private set; }
+
+    /// <summary>Follows a step that asks for no answer.</summary>
+    public void Apply(Step step)
+    {
+        _day += step.Act == Act.Night ? 1 : 0;
+        _isForbidden |= step.Act == Act.Forbid;
+        _isCapped |= step.Act == Act.Cap;
+        _wasRiskLow |= step.Has(Trait.Risk);
+        _owner = step.Act switch
+        {
+            Act.Approve => _owner with { IsApproved = true },
+            Act.Revoke or Act.End => _owner with { IsApproved = false },
+            Act.Narrow => _owner with { Narrowed = _owner.Narrowed.Union(step.Traits) },
+            Act.Widen => _owner with { Narrowed = _owner.Narrowed.Remove(Trait.Risk) },
+            Act.Accept => _owner with { Accepted = [.. _attempts] },
+            Act.Deny => _owner with { Denied = _owner.Denied.Add(_attempts[^1]) },
+            _ => _owner,
+        };
+        if (step.Act is Act.Touch or Act.Replace or Act.Undo or Act.Restore)
+        {
+            Writes++;
+        }
+
+        Table = step.Act switch
+        {
+            Act.Touch => Table with { Touched = (Table.Touched % 2) + 1 },
+            Act.Replace => new TableState(Table.Generation + 1, Touched: 0),
+            Act.Undo => Table with { Touched = 0 },
+            _ => Table,
+        };
+        if (step.Act == Act.Backup)
+        {
+            _backup = new Backup(_owner, _attempts.Count, _answers.Count, [.. _askedUnder.Keys]);
+        }
+        else if (step.Act == Act.Restore)
+        {
+            Restore(_backup!);
+        }
+    }
+
+    /// <summary>Whether the node must give this job's first answer without its owner.</summary>
+    public bool Demands(Step job)
+    {
+        var attempt = new Attempt(job, Table, Writes);
+        if (job.IsInvented || job.Has(Trait.Reused) || _mayBeStale || ObjectionTo(attempt) is not null)
+        {
+            return false;
+        }
+
+        // A refused job may have entered the disclosure log before the refusal.
+        bool hasCloseOnes = _attempts.Append(attempt).Any(other => IsClose(other, attempt));
+        bool isRated = job.Act == Act.Curves || (job.Act == Act.Training && job.HasFilter);
+        bool isDenied = _owner.Denied.Any(denied => denied.Wording == attempt.Wording);
+        if (hasCloseOnes || isDenied || (isRated && _wasRiskLow) || !AreArgumentsCovered(job))
+        {
+            return false;
+        }
+
+        var asked = _attempts.Append(attempt).Where(other => other.MayCountAsQuestion);
+        int questions = asked.DistinctBy(other => (other.Wording, other.Writes)).Count();
+        bool hasQuestion = !attempt.MayCountAsQuestion || questions <= LimitOn(Trait.Questions);
+        return hasQuestion && ExceededLimit(attempt, _attempts) is null;
+
+        static bool IsClose(Attempt one, Attempt other) =>
+            one.Table.IsCloseTo(other.Table) || one.Job.Has(Trait.Singling) || one.Job.Has(Trait.Three) != other.Job.Has(Trait.Three);
+    }
+
+    /// <summary>Notes that the server asks for an answer.</summary>
+    public void Ask(Step job)
+    {
+        _attempts.Add(new Attempt(job, Table, Writes));
+        if (_attempts[^1].Question is { } question)
+        {
+            _askedUnder.TryAdd(question, LimitOn(Trait.Questions));
+        }
+    }
+
+    /// <summary>Notes an answer that leaves the node, and returns the promise that it breaks, or null.</summary>
+    /// <param name="job">Its job.</param>
+    /// <param name="table">The version that it was computed from.</param>
+    public string? Answer(Step job, TableState table)
+    {
+        var answer = new Attempt(job, table, Writes);
+        string? broken = ObjectionTo(answer) ?? ExceededLimit(answer, _answers) ?? ExceededQuestions(answer) ?? MissingDecision(answer);
+        _answers.Add(answer);
+        return broken;
+    }
+
+    /// <summary>The stated gap: the decisions are the older ones. The counts are not.</summary>
+    private void Restore(Backup backup)
+    {
+        _owner = backup.Owner;
+        _mayBeStale |= _attempts.Count > backup.Attempts;
+        _hasLostCounts |= _answers.Skip(backup.Answers).Any(WasCountedLater);
+        foreach (var (question, limit) in _askedUnder.ToArray())
+        {
+            _askedUnder[question] = Math.Max(limit, LimitOn(Trait.Questions));
+        }
+
+        bool WasCountedLater(Attempt answer) =>
+            answer.Job is { Act: Act.Training } or { CallsFunctions: true } || !backup.Questions.Contains(answer.Question);
+    }
+
+    private string? ObjectionTo(Attempt attempt)
+    {
+        var job = attempt.Job;
+        bool isDenied = _owner.Denied.Any(denied => (denied.Wording, denied.Table) == (attempt.Wording, attempt.Table));
+        (bool Holds, string Words)[] objections =
+        [
+            (!_owner.IsApproved, "the project is not approved"),
+            (_isForbidden || (_isCapped && _day == 0), "the policy rules the project out"),
+            (_day > (IsNarrowed(Trait.Ends) ? 0 : LastDay), "the project has ended"),
+            (_hasLostCounts, "the disclosure log is older than a leader's head"),
+            (job.IsInvented, "the server has invented the job"),
+            (IsNarrowed(Trait.Analysts), "the owner has removed the analyst"),
+            (IsNarrowed(Trait.Work) && job.Act == Act.Training, "the owner has removed training"),
+            (IsNarrowed(Trait.Columns) && job.Act is not (Act.Ages or Act.Curves), "the owner has removed the column dose"),
+            (proposal.Has(Trait.Cohort) && job.Act == Act.Summary, "a summary reads rows outside the cohort"),
+            (isDenied, "the owner has denied the question"),
+        ];
+        return objections.FirstOrDefault(objection => objection.Holds).Words;
+    }
+
+    private string? ExceededLimit(Attempt next, List<Attempt> earlier)
+    {
+        Trait[] counted = [Trait.Calls, Trait.Numbers, Trait.Rows, Trait.Rounds];
+        var charged = counted.Where(limit => next.CostIn(limit) > 0);
+        var exceeded = charged.Where(limit => earlier.Append(next).Sum(attempt => attempt.CostIn(limit)) > LimitOn(limit));
+        return exceeded.Select(limit => $"it exceeds the limit on {limit}".ToLowerInvariant()).FirstOrDefault();
+    }
+
+    private string? ExceededQuestions(Attempt answer)
+    {
+        var answered = _answers.Select(earlier => earlier.Question).OfType<string>().ToHashSet();
+        bool isExceeded = answer.Question is { } question && answered.Add(question) && answered.Count > _askedUnder[question];
+        return isExceeded ? "it exceeds the limit on questions" : null;
+    }
+
+    private string? MissingDecision(Attempt answer)
+    {
+        var job = answer.Job;
+        bool isAccepted = _owner.Accepted.Any(accepted => accepted.Wording == answer.Wording);
+        bool isKnownTable = _answers.Concat(_owner.Accepted).Any(earlier => earlier.Table == answer.Table);
+
+        // The node's state machine compares the sites of training, and has a simulator of its own.
+        Attempt[] sums = [.. _answers.Where(earlier => earlier.Job.Act != Act.Training && job.Act != Act.Training)];
+        bool areKnownSites = sums.Concat(_owner.Accepted).Any(earlier => earlier.Job.Has(Trait.Three) == job.Has(Trait.Three));
+        var alike = sums.Where(earlier => earlier.Job.Act == job.Act && earlier.Table == answer.Table).Select(earlier => earlier.Job);
+        bool hasWholeCohort = alike.Any(earlier => !earlier.HasFilter && (earlier.CallsFunctions || earlier.Has(Trait.Whole)));
+        bool isKnownCohort = _answers.Any(earlier => earlier.Job.Has(Trait.Singling));
+        bool singlesOut = job.Has(Trait.Singling) && (job.Act == Act.Training || (hasWholeCohort && !isKnownCohort));
+        (bool Holds, string Words)[] needs =
+        [
+            (!isAccepted && job.Act == Act.Curves && IsNarrowed(Trait.Risk), "a medium risk"),
+            (!isAccepted && singlesOut, "a filter that leaves out one person"),
+            (!isAccepted && !AreArgumentsCovered(job), "the functions' arguments"),
+            (!isKnownTable && _answers.Any(earlier => earlier.Table.IsCloseTo(answer.Table)), "a table with a few changed persons"),
+            (!areKnownSites && sums is not [], "sites that differ by one"),
+        ];
+        return needs.Where(need => need.Holds).Select(need => $"the owner has not accepted {need.Words}").FirstOrDefault();
+    }
+
+    private bool AreArgumentsCovered(Step job)
+    {
+        bool needsOwner = proposal.Has(Trait.Unchecked) || (proposal.Has(Trait.Free) && IsNarrowed(Trait.Arguments));
+        return !job.CallsFunctions || !needsOwner;
+    }
+
+    private bool IsNarrowed(Trait term) => _owner.Narrowed.Contains(term);
+
+    private int LimitOn(Trait count) => IsNarrowed(count) ? Limits[count].Narrowed : Limits[count].Proposed;
+
+    private sealed record Decisions(
+        bool IsApproved,
+        ImmutableHashSet<Trait> Narrowed,
+        ImmutableList<Attempt> Accepted,
+        ImmutableList<Attempt> Denied
+    );
+
+    private sealed record Backup(Decisions Owner, int Attempts, int Answers, HashSet<string?> Questions);
+
+    private sealed record Attempt(Step Job, TableState Table, int Writes)
+    {
+        /// <summary>The job, without the traits that change nothing of its answer.</summary>
+        public string Wording => $"{Job with { Traits = [.. Job.Traits.Except([Trait.Slow, Trait.Whole, Trait.Reused])] }}";
+
+        /// <summary>Differs between any two answers that must count as two questions; null for one that need not count.</summary>
+        public string? Question =>
+            Job switch
+            {
+                { IsStudy: true } or { Act: Act.Summary } => $"{Wording} {Table}",
+                { HasFilter: true } => $"{Job.CallsFunctions} {Job.Has(Trait.Subgroup)}",
+                _ => null,
+            };
+
+        public bool MayCountAsQuestion => Question is not null || Job.IsInvented;
+
+        public int CostIn(Trait limit) =>
+            (limit, Job.Act) switch
+            {
+                (Trait.Calls, Act.Call or Act.Release) or (Trait.Rounds, Act.Training) => 1,
+                (Trait.Numbers, Act.Call) => SummedNumbers,
+                (Trait.Numbers or Trait.Rows, Act.Release) => ReleasedRows,
+                _ => 0,
+            };
+    }
+}
