@@ -189,9 +189,9 @@ internal sealed class ProjectModel(Step proposal)
         bool isAccepted = _owner.Accepted.Any(accepted => accepted.Wording == answer.Wording);
         bool isKnownTable = _answers.Concat(_owner.Accepted).Any(earlier => earlier.Table == answer.Table);
 
-        // The node's state machine compares the sites of training, and has a simulator of its own.
-        Attempt[] sums = [.. _answers.Where(earlier => earlier.Job.Act != Act.Training && job.Act != Act.Training)];
-        bool areKnownSites = sums.Concat(_owner.Accepted).Any(earlier => earlier.Job.Has(Trait.Three) == job.Has(Trait.Three));
+        // The node's state machine compares the sites of training, and has a simulator of its own. A summary begins with noise.
+        Attempt[] sums = [.. _answers.Where(earlier => IsExactSum(earlier.Job) && IsExactSum(job))];
+        bool areKnownSites = _answers.Concat(_owner.Accepted).Any(earlier => earlier.Job.Has(Trait.Three) == job.Has(Trait.Three));
         var alike = sums.Where(earlier => earlier.Job.Act == job.Act && earlier.Table == answer.Table).Select(earlier => earlier.Job);
         bool hasWholeCohort = alike.Any(earlier => !earlier.HasFilter && (earlier.CallsFunctions || earlier.Has(Trait.Whole)));
         bool isKnownCohort = _answers.Any(earlier => earlier.Job.Has(Trait.Singling));
@@ -205,6 +205,8 @@ internal sealed class ProjectModel(Step proposal)
             (!areKnownSites && sums is not [], "sites that differ by one"),
         ];
         return needs.Where(need => need.Holds).Select(need => $"the owner has not accepted {need.Words}").FirstOrDefault();
+
+        static bool IsExactSum(Step step) => step.IsStudy || step.CallsFunctions;
     }
 
     private bool AreArgumentsCovered(Step job)
