@@ -87,7 +87,9 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         string? ofFilter = null;
         if (filter is not null && !source.IsOwnJob && filter.Text != source.Project?.Terms.Where)
         {
-            var request = source.Project is { } project ? InProject(project, describe(RequestOf(filter))) : DescribedIfNew(RequestOf(filter), describe);
+            var request = source.Project is { } project
+                ? InProject(project, describe(RequestOf(filter)))
+                : DescribedIfNew(RequestOf(filter), describe);
             ofFilter = RefusalOf(request, Unapproved(filter), denied: "its owner has denied the filter");
         }
 
@@ -118,7 +120,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public bool CoversFlowsOf(OwnerRequest plan) =>
         source.Approvals.Find(plan) is { State: RequestState.Approved } approved && DisclosureKeys.MentionsFlows(approved);
 
-    /// <summary>Approves a plan in place of the owner if its project accepts its findings, and takes that back if it no longer does.</summary>
+    /// <summary>Approves a plan in place of the owner for as long as its project accepts its findings.</summary>
     /// <returns>Whether it has approved the plan now.</returns>
     public bool DecideByProject(OwnerRequest plan)
     {

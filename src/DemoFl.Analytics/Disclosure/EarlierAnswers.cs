@@ -81,7 +81,11 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             // Only a difference between groups of one version of the table can pass.
             var cohort = CohortSketch.Of(query.Table, query.Fields, query.Rows);
             bool mayPass = comparesRows && new RowHistory(source.Book, query.MinRows).CloseToPlanned(cohort) is [];
-            request = request with { PassesAt = mayPass ? FindingWords.RiskUnasked(findings) : null, Concerns = FindingWords.Concerns(findings) };
+            request = request with
+            {
+                PassesAt = mayPass ? FindingWords.RiskUnasked(findings) : null,
+                Concerns = FindingWords.Concerns(findings),
+            };
         }
 
         source.Consent.RequireQuestion(request, reason);

@@ -324,7 +324,10 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             ColumnReadings.AcceptWith(Offer.Request, source(), schema, Offer.Plan.FieldsOf(planned));
         }
 
-        return question with { UncheckedVersion = approved };
+        return question with
+        {
+            UncheckedVersion = approved,
+        };
     }
 
     /// <summary>Random words follow the header. Zeros would reveal the other sites' sum.</summary>

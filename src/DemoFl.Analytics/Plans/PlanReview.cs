@@ -187,7 +187,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
     /// <summary>A project's questions share their purpose, and amend nothing.</summary>
-    private OwnerRequest? FindAmended() => _plan.Project is null ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : null;
+    private OwnerRequest? FindAmended() =>
+        _plan.Project is null ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : null;
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
     private bool IsAmended(OwnerRequest request)

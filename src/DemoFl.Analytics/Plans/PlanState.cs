@@ -43,7 +43,9 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     {
         try
         {
-            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state ? state : null;
+            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state
+                ? state
+                : null;
         }
         catch (JsonException)
         {

@@ -16,7 +16,8 @@ internal static class ProjectWords
         string sites = terms.MinSites == terms.Sites.Length ? $"all {terms.MinSites}" : $"at least {terms.MinSites}";
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
         {
-            Answers = $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} unasked. The server's users get totals of {sites} sites.",
+            Answers =
+                $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} unasked. The server's users get totals of {sites} sites.",
             Also = "High risks, code, and changed tables or sites still wait for you. You can narrow or end the project at any time.",
         };
         string[] details =
@@ -106,7 +107,11 @@ internal static class ProjectWords
         const string Advice = "Approve if a data-use agreement binds these analysts. Otherwise narrow it, or deny and ask for a plan.";
         if (scope.Work.Contains(ProjectWork.Functions))
         {
-            return new(Risk.High, "Reviewed code escapes the rules on small cells. With enough calls, it can single out one person.", Advice);
+            return new(
+                Risk.High,
+                "Reviewed code escapes the rules on small cells. With enough calls, it can single out one person.",
+                Advice
+            );
         }
 
         return new(

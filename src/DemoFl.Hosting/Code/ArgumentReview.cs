@@ -42,7 +42,7 @@ internal static class ArgumentReview
         return new(Risk.Medium, $"The arguments are checked, but small counts are not suppressed. {SinglesOut}.", Advice);
     }
 
-    /// <summary>Whether a project lets a job's functions run unasked: no text can reach them as code, and they get no identifiers.</summary>
+    /// <summary>Whether a project covers a job's functions: no text can reach them as code, and they get no identifiers.</summary>
     public static bool AreCovered(FunctionsOffer job, ProjectScope scope)
     {
         var request = job.Request;

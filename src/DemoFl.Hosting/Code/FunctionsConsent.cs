@@ -58,7 +58,8 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         }
 
         var ofCode = job.Code is { } code ? HoldOf(() => consent.RequireCode(offer, Store, code, CodeApproval)) : null;
-        string concerns = Project is null || IsCoveredByProject() ? "" : ", because the project does not cover its arguments or text columns";
+        string concerns =
+            Project is null || IsCoveredByProject() ? "" : ", because the project does not cover its arguments or text columns";
         var ofJob = passes ? null : HoldOf(() => consent.RequireJob(offer, request, concerns));
         NodeRefusedException[] holds = [.. new[] { ofCode, ofJob }.OfType<NodeRefusedException>()];
         if (holds is [])

@@ -155,7 +155,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
     {
         public JobFinding? CloseCohort { get; init; }
 
-        /// <summary>Whether the job would fail for its rows. A filter can make that depend on one person, so no project covers it.</summary>
+        /// <summary>Whether the job would fail for its rows, which a filter can make depend on one person.</summary>
         public bool MayProbe { get; init; }
 
         public List<string> Remarks { get; } = [];

@@ -38,13 +38,17 @@ internal sealed class PendingDecisions(string node)
 
         string told = $"it waits for its owner's approval: {open[0].Reason}";
         var holdup = new Holdup(told, HoldKind.Approval) { IsLifted = () => open.All(IsSettled) || open.Any(IsDenied) };
-        return holdup.ToException(node, $"job {offer.Brief.Number} waits for approval; review it with `demofl approve {open[0].Request.Id} --show`");
+        return holdup.ToException(
+            node,
+            $"job {offer.Brief.Number} waits for approval; review it with `demofl approve {open[0].Request.Id} --show`"
+        );
     }
 
     private static bool IsSettled(PendingDecision decision) =>
         decision.IsOutdated() || JobConsent.HasChanged(decision.Approvals, decision.Request, RequestState.Pending);
 
-    private static bool IsDenied(PendingDecision decision) => !JobConsent.HasChanged(decision.Approvals, decision.Request, RequestState.Denied);
+    private static bool IsDenied(PendingDecision decision) =>
+        !JobConsent.HasChanged(decision.Approvals, decision.Request, RequestState.Denied);
 
     private void Add(RunId run, PendingDecision decision)
     {

@@ -36,5 +36,6 @@ internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, P
     public ProjectCounts ReadUse() => File.Exists(Book) ? DisclosureLogFile.Read(Book).UseOf(Request.Id).Used : new ProjectCounts();
 
     /// <summary>The findings that have passed without the owner, oldest first.</summary>
-    public AskedQuestion[] ReadFindings() => [.. AskedQuestion.Read(Book).Where(asked => asked.Project == Request.Id && asked.Finding is not null)];
+    public AskedQuestion[] ReadFindings() =>
+        [.. AskedQuestion.Read(Book).Where(asked => asked.Project == Request.Id && asked.Finding is not null)];
 }

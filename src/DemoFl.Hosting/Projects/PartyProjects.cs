@@ -53,7 +53,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             : throw Refusal("it keeps no disclosure log, in which a project's use is counted");
     }
 
-    /// <summary>Returns if the job has no project, or lies within one that the owner has approved. A new project leaves a request.</summary>
+    /// <summary>Returns if the job has no project, or lies within an approved one. A new project leaves a request.</summary>
     /// <exception cref="NodeRefusedException">The job is refused, or waits for the owner.</exception>
     /// <exception cref="UnreadTableException">The table must be read first.</exception>
     public void RequireToJoin(JobOffer offer, JobConsent consent)
@@ -285,7 +285,10 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         {
             // Putting the earlier table back, or changing more of it, also ends the wait.
             var written = LastWrite(offer);
-            var waiting = source with { Await = pending => source.Await?.Invoke(pending with { IsOutdated = () => LastWrite(offer) != written }) };
+            var waiting = source with
+            {
+                Await = pending => source.Await?.Invoke(pending with { IsOutdated = () => LastWrite(offer) != written }),
+            };
             waiting.Consent.RequireFurther(request);
         }
     }

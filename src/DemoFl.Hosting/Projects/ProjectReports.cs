@@ -69,7 +69,11 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
     {
         var approvals = Approvals.OfDataset(project.Book);
         var now = clock.GetUtcNow();
-        var times = new FileTimes(Directory.GetLastWriteTimeUtc(approvals.Folder), File.GetLastWriteTimeUtc(project.Book), now.UtcDateTime.Date);
+        var times = new FileTimes(
+            Directory.GetLastWriteTimeUtc(approvals.Folder),
+            File.GetLastWriteTimeUtc(project.Book),
+            now.UtcDateTime.Date
+        );
         if (!_read.TryGetValue(project, out var known) || known.Times != times)
         {
             known = (times, Attempt(() => ToWire(OwnedProject.Find(approvals, project.Id), now)));

@@ -39,7 +39,8 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
     }
 
     /// <summary>A site's scope with the limits that remain; null unless it reports the project as approved.</summary>
-    public static ProjectScope? ScopeAt(ProjectSite site) => site.Standing is { Scope: not "" } standing ? ProjectScope.Find(standing.Scope) : null;
+    public static ProjectScope? ScopeAt(ProjectSite site) =>
+        site.Standing is { Scope: not "" } standing ? ProjectScope.Find(standing.Scope) : null;
 
     /// <summary>One word for the project's state at a site.</summary>
     public static string StateAt(ProjectSite site) =>
@@ -52,5 +53,10 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
         };
 
     private static ServiceProject[] In(ProjectEntry[] entries) =>
-        [.. from entry in entries let terms = ProjectTerms.Find(entry.Terms) where terms is not null select new ServiceProject(entry, terms)];
+        [
+            .. from entry in entries
+            let terms = ProjectTerms.Find(entry.Terms)
+            where terms is not null
+            select new ServiceProject(entry, terms),
+        ];
 }

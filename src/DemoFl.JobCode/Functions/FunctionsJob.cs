@@ -92,7 +92,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     public Task RequireReadyAsync(RoundOrder order, CancellationToken cancellation) =>
         Request.MaySettle
-            ? RunAsync(order.Content, order, abandon => HeavyWork.OnThreadOfItsOwn<CallValue>(() => RequireEnoughPersons(abandon)), cancellation)
+            ? RunAsync(
+                order.Content,
+                order,
+                abandon => HeavyWork.OnThreadOfItsOwn<CallValue>(() => RequireEnoughPersons(abandon)),
+                cancellation
+            )
             : throw new NoAnswerException("the round has no call, and the job's sites may not settle");
 
     public void Halt()
@@ -190,7 +195,8 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             throw new NoAnswerException(failure.Told, failure);
         }
 
-        void ChargeProject(int number) => Consent.Project?.Charge(new ProjectCounts(Calls: 1, Numbers: call.Layout.Numbers), KeyOf(call, number));
+        void ChargeProject(int number) =>
+            Consent.Project?.Charge(new ProjectCounts(Calls: 1, Numbers: call.Layout.Numbers), KeyOf(call, number));
     }
 
     /// <summary>Identifies a call's charge, which a crash can make the node repeat.</summary>

@@ -10,7 +10,7 @@ namespace DemoFl.Jobs;
 /// <summary>The keys with which an analyst proposes a project. An owner narrows it with some of the same.</summary>
 internal sealed class ProjectFile
 {
-    /// <summary>The keys of a <see cref="ProjectScope"/>. Only an owner sets <c>columns</c>: an analyst's are those of her schema.</summary>
+    /// <summary>The keys of a <see cref="ProjectScope"/>. Only an owner sets <c>columns</c>; a proposal has its schema's.</summary>
     public static readonly string[] OwnerKeys =
     [
         "analysts",
@@ -42,7 +42,13 @@ internal sealed class ProjectFile
     private const int UsualLeaders = 3;
     private const int MaxPurposeLength = 300;
 
-    private static readonly ProjectCounts UsualLimits = new(Questions: 200, Calls: 1_000, Numbers: 1_000_000, ReleasedRows: 0, Rounds: 1_000);
+    private static readonly ProjectCounts UsualLimits = new(
+        Questions: 200,
+        Calls: 1_000,
+        Numbers: 1_000_000,
+        ReleasedRows: 0,
+        Rounds: 1_000
+    );
 
     private readonly Dictionary<string, (string Text, SettingPlace Place)> _given = [];
     private readonly List<SettingError> _errors = [];
@@ -97,9 +103,11 @@ internal sealed class ProjectFile
             : throw new SettingsException("That would allow more than the analyst has proposed. Choose values within the project's terms.");
     }
 
-    private static int? CountIn(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
+    private static int? CountIn(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : null;
 
-    private static string[] ListIn(string text) => text == QueryKey.None ? [] : [.. text.Split(',', StringSplitOptions.TrimEntries).Distinct()];
+    private static string[] ListIn(string text) =>
+        text == QueryKey.None ? [] : [.. text.Split(',', StringSplitOptions.TrimEntries).Distinct()];
 
     private void Take(string key, IReadOnlyList<string>? texts, SettingPlace place)
     {
@@ -123,7 +131,9 @@ internal sealed class ProjectFile
         _given.TryAdd("name", (ofFile, new SettingPlace("default")));
         string name = Text("name", "", "up to 40 letters, digits, - and _, beginning with a letter", ProjectTerms.IsName);
         string purpose = Text("purpose", "", $"one line of up to {MaxPurposeLength} characters", IsPurpose);
-        string[] sites = QueueKeys.SitesIn(Text("sites", "", "two or more different names of sites", text => QueueKeys.SitesIn(text).Length > 1));
+        string[] sites = QueueKeys.SitesIn(
+            Text("sites", "", "two or more different names of sites", text => QueueKeys.SitesIn(text).Length > 1)
+        );
         int minSites = Count("min-sites", sites.Length, TwoSites.Count, Math.Max(sites.Length, TwoSites.Count));
         int leaders = Count("leaders", Math.Min(UsualLeaders, minSites), 1, Math.Max(minSites, 1));
         string dataset = Text("dataset", "", "the name of a dataset", NodeName.IsValid);
@@ -157,31 +167,31 @@ internal sealed class ProjectFile
     private ProjectScope ScopeFrom(ProjectScope usual)
     {
         var kinds = Enum.GetValues<ProjectWork>().ToDictionary(ProjectScope.NameOf);
-        string[] work = List("work", [.. usual.Work.Select(ProjectScope.NameOf)], string.Join(", ", kinds.Keys), kinds.ContainsKey);
+        string[] usualWork = [.. usual.Work.Select(ProjectScope.NameOf)];
+        string[] names = List("work", usualWork, string.Join(", ", kinds.Keys), kinds.ContainsKey);
+        ProjectWork[] work = [.. names.Select(name => kinds[name]).Order()];
         string ends = Text("ends", $"{usual.Ends:O}", "a date, such as 2030-12-31", text => DateIn(text) is not null);
         string risk = Text("risk", $"{usual.Risk}", "low, medium", text => text is "low" or "medium");
         string free = Text("free-arguments", $"{usual.FreeArguments}", "false, true", text => bool.TryParse(text, out _));
-        var limits = new ProjectCounts(
-            Limit("max-questions", usual.Limits.Questions),
-            Limit("max-calls", usual.Limits.Calls),
-            Limit("max-numbers", usual.Limits.Numbers),
-            Limit("max-released-rows", usual.Limits.ReleasedRows),
-            Limit("max-rounds", usual.Limits.Rounds)
-        );
-        return new ProjectScope(
-            List("analysts", usual.Analysts, "the names of the server's users", IsName),
-            [.. work.Select(name => kinds[name]).Order()],
-            List("columns", usual.Columns, "the names of the schema's columns", IsName),
-            DateIn(ends)!.Value,
-            Enum.Parse<Risk>(risk, ignoreCase: true),
-            bool.Parse(free),
-            limits
-        );
+        var limits = LimitsFrom(usual.Limits);
+        string[] analysts = List("analysts", usual.Analysts, "the names of the server's users", IsName);
+        string[] columns = List("columns", usual.Columns, "the names of the schema's columns", IsName);
+        var highest = Enum.Parse<Risk>(risk, ignoreCase: true);
+        return new ProjectScope(analysts, work, columns, DateIn(ends)!.Value, highest, bool.Parse(free), limits);
 
         static bool IsName(string text) => text is not "" && !text.Any(char.IsControl);
 
         static DateOnly? DateIn(string text) => DateOnly.TryParseExact(text, "O", out var date) ? date : null;
     }
+
+    private ProjectCounts LimitsFrom(ProjectCounts usual) =>
+        new(
+            Limit("max-questions", usual.Questions),
+            Limit("max-calls", usual.Calls),
+            Limit("max-numbers", usual.Numbers),
+            Limit("max-released-rows", usual.ReleasedRows),
+            Limit("max-rounds", usual.Rounds)
+        );
 
     /// <summary>A schema that is not in the working directory is looked for beside the project file.</summary>
     private TableSchema? ReadSchema()

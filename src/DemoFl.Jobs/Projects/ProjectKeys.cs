@@ -42,7 +42,9 @@ internal static class ProjectKeys
         }
 
         var file = new FileInfo(values.Get(Project));
-        var terms = file is { Exists: true, Length: <= 3 * ProjectTerms.MaxLength } ? ProjectTerms.Find(File.ReadAllText(file.FullName)) : null;
+        var terms = file is { Exists: true, Length: <= 3 * ProjectTerms.MaxLength }
+            ? ProjectTerms.Find(File.ReadAllText(file.FullName))
+            : null;
         return terms
             ?? throw new SettingsException(
                 "project is set, and only a service has projects. Submit the job to it with this release. "
@@ -73,7 +75,14 @@ internal static class ProjectKeys
         }
 
         int leaders = job.Rules.Delivery.HasLeaders ? job.Rules.EffectiveLeaders : 0;
-        var announced = new ProjectJob(job.Definition.Declaration, description.Dataset, job.Rules.KMin, leaders, description.Plan, job.Table);
+        var announced = new ProjectJob(
+            job.Definition.Declaration,
+            description.Dataset,
+            job.Rules.KMin,
+            leaders,
+            description.Plan,
+            job.Table
+        );
         bool hasOwnSites = description.Sites.Count > 0 && !description.Sites.Except(terms.Sites).Any();
         string? objection = hasOwnSites
             ? new ProjectRules(terms, terms.Scope).ObjectionTo(announced)

@@ -28,8 +28,7 @@ internal sealed class ProposalTask : QueryTask
 
     public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, _ => new ProposalRound())];
 
-    public override string? KeyObjection(JobValues values) =>
-        values.IsInProject() ? base.KeyObjection(values) : HasItsCommand;
+    public override string? KeyObjection(JobValues values) => values.IsInProject() ? base.KeyObjection(values) : HasItsCommand;
 
     public override Job Create(JobValues values)
     {

@@ -176,12 +176,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         }
     }
 
-    private async Task KeepReportingAsync(
-        KeptStream<NodeFrame> stream,
-        bool isRefused,
-        NodeReport sent,
-        CancellationToken stop
-    )
+    private async Task KeepReportingAsync(KeptStream<NodeFrame> stream, bool isRefused, NodeReport sent, CancellationToken stop)
     {
         while (true)
         {

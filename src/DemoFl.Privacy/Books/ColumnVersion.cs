@@ -79,8 +79,7 @@ public sealed class ColumnVersion
     /// <summary>
     /// A lower bound on the rows added, removed or modified; 0 if nothing changed. Many changes may partly cancel, but ten rarely do.
     /// </summary>
-    public long ChangedRows(ColumnVersion earlier) =>
-        Math.Max(Distance(_rows, earlier._rows), LeastChanges(Checksum, earlier.Checksum));
+    public long ChangedRows(ColumnVersion earlier) => Math.Max(Distance(_rows, earlier._rows), LeastChanges(Checksum, earlier.Checksum));
 
     /// <summary>As <see cref="ChangedRows"/>, without zeros and empty cells: they add nothing to a sum, so they hide no value.</summary>
     internal long ChangedValues(ColumnVersion earlier)

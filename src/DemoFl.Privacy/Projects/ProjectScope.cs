@@ -54,16 +54,16 @@ internal sealed record ProjectScope(
     public bool HasEndedAt(DateTimeOffset now) => DateOnly.FromDateTime(now.UtcDateTime) > Ends;
 
     /// <summary>The scope that allows only what both allow.</summary>
-    public ProjectScope Within(ProjectScope other) =>
-        new(
-            [.. Analysts.Intersect(other.Analysts)],
-            [.. Work.Intersect(other.Work)],
-            [.. Columns.Intersect(other.Columns)],
-            Ends < other.Ends ? Ends : other.Ends,
-            Risk < other.Risk ? Risk : other.Risk,
-            FreeArguments && other.FreeArguments,
-            ProjectCounts.Combine(Limits, other.Limits, Math.Min)
-        );
+    public ProjectScope Within(ProjectScope other)
+    {
+        string[] analysts = [.. Analysts.Intersect(other.Analysts)];
+        ProjectWork[] work = [.. Work.Intersect(other.Work)];
+        string[] columns = [.. Columns.Intersect(other.Columns)];
+        var ends = Ends < other.Ends ? Ends : other.Ends;
+        var risk = Risk < other.Risk ? Risk : other.Risk;
+        var limits = ProjectCounts.Combine(Limits, other.Limits, Math.Min);
+        return new ProjectScope(analysts, work, columns, ends, risk, FreeArguments && other.FreeArguments, limits);
+    }
 
     public bool IsWithin(ProjectScope other) => Within(other).ToJson() == ToJson();
 
@@ -86,14 +86,11 @@ internal sealed record ProjectCounts(long Questions = 0, long Calls = 0, long Nu
     /// <summary>The highest limit. No sum of a few such numbers overflows.</summary>
     public const long Most = 1_000_000_000_000;
 
-    public static ProjectCounts Combine(ProjectCounts one, ProjectCounts other, Func<long, long, long> combine) =>
-        new(
-            combine(one.Questions, other.Questions),
-            combine(one.Calls, other.Calls),
-            combine(one.Numbers, other.Numbers),
-            combine(one.ReleasedRows, other.ReleasedRows),
-            combine(one.Rounds, other.Rounds)
-        );
+    public static ProjectCounts Combine(ProjectCounts one, ProjectCounts other, Func<long, long, long> combine)
+    {
+        long[] counts = [.. one.Named().Zip(other.Named(), (first, second) => combine(first.Count, second.Count))];
+        return new ProjectCounts(counts[0], counts[1], counts[2], counts[3], counts[4]);
+    }
 
     /// <summary>What these limits leave after a use.</summary>
     public ProjectCounts After(ProjectCounts used) => Combine(this, used, (limit, count) => Math.Max(0, limit - count));

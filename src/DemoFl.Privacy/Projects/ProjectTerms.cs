@@ -54,8 +54,11 @@ internal sealed record ProjectTerms(
     }
 
     /// <summary>Whether a text can name a project. It is also the name of a file, and cannot be taken for a job's number.</summary>
-    public static bool IsName(string name) =>
-        name.Length is > 0 and <= 40 && char.IsAsciiLetter(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    public static bool IsName(string name)
+    {
+        bool isPlain = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+        return isPlain && name.Length is > 0 and <= 40 && char.IsAsciiLetter(name[0]);
+    }
 
     private bool IsValid()
     {

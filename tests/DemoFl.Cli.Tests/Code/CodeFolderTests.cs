@@ -18,7 +18,8 @@ public abstract class CodeFolderTests : FolderTests
     /// <summary>An interpreter that counts its starts in the file <c>starts</c>.</summary>
     private protected CodeSettings Settings => field ??= new() { Python = WritePython() };
 
-    internal static JobConsent ConsentAt(NodeHost host, string name) => new(host, name, new(host, datasets: null!, party: 0, placeOf: null!));
+    internal static JobConsent ConsentAt(NodeHost host, string name) =>
+        new(host, name, new(host, datasets: null!, party: 0, placeOf: null!));
 
     /// <summary>The interpreter starts once to check a job's packages, and once more before each start of its code.</summary>
     private protected int InterpreterStarts => File.Exists(Folder["starts"]) ? File.ReadAllLines(Folder["starts"]).Length : 0;

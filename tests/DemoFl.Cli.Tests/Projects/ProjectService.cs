@@ -32,7 +32,10 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     private static readonly string[] Quick = ["election-window=0ms", "heartbeat=20s"];
 
     /// <summary>A function that declares nothing, as one needs not that takes only numbers.</summary>
-    private static readonly MarkedFunction[] Marks = [new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)] }];
+    private static readonly MarkedFunction[] Marks =
+    [
+        new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)] },
+    ];
 
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
     private readonly IdentityKey _key = IdentityKey.Create();
@@ -62,7 +65,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     }
 
     /// <summary>The ages of a site's 120 patients. Only north has one of 55.</summary>
-    public static int[] AgesAt(string site) => [.. Enumerable.Range(0, 120).Select(i => site == "north" && i == 0 ? 55 : 30 + (2 * (i % 29)))];
+    public static int[] AgesAt(string site) =>
+        [.. Enumerable.Range(0, 120).Select(i => site == "north" && i == 0 ? 55 : 30 + (2 * (i % 29)))];
 
     public ShownRequest[] RequestsAt(string site) => ShownRequest.In(Folder[site], new ApprovalPlaces(Folder[site]).All());
 

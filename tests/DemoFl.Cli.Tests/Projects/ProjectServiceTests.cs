@@ -182,7 +182,9 @@ public sealed class ProjectServiceTests
         var job = await service.EndOfAsync(await service.SubmitAsync([.. Doses, "settle-after=1s"]));
 
         Assert.Equal(JobState.Failed, job.State);
-        Assert.Contains(service.Pending, request => $"{request.Request.Summary?.Also}".StartsWith("Without west", StringComparison.Ordinal));
+        Assert.Contains(service.Pending, request =>
+            $"{request.Request.Summary?.Also}".StartsWith("Without west", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -213,7 +215,9 @@ public sealed class ProjectServiceTests
         await using var service = await ProjectService.StartAsync();
         await service.ApproveAsync();
         await service.StewardAsync("north", "--set", "columns=age,died", "--set", "max-questions=1");
-        await service.UntilStandingAsync("north", standing => standing["narrowed"]!.AsArray() is [var line] && $"{line}" == "columns: age, died");
+        await service.UntilStandingAsync("north", standing =>
+            standing["narrowed"]!.AsArray() is [var line] && $"{line}" == "columns: age, died"
+        );
 
         await service.AskAsync("task=table-one", "columns=age");
         await service.FailureAsync(await service.SubmitAsync(Doses), "the project does not have the column 'dose' here");
@@ -249,7 +253,10 @@ public sealed class ProjectServiceTests
         await using var session = await service.OpenAsync();
         var call = service.CallAsync(session, shift: 0);
 
-        await service.UntilWaitingAsync(session.Job.Number, "2 of 3 parties joined; north (it waits for its owner's approval of job 2, because");
+        await service.UntilWaitingAsync(
+            session.Job.Number,
+            "2 of 3 parties joined; north (it waits for its owner's approval of job 2, because"
+        );
         Assert.Equal(RequestKind.Job, Assert.Single(service.Pending).Approve()!.Request.Kind);
         await call;
         var refusal = await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));

@@ -57,13 +57,16 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
         int? NumberOf(string key) => numbers.TryGetValue(key, out int number) ? number : null;
     }
 
-    public static ShownRequest[] Unnumbered(string state, IEnumerable<ApprovalPlace> places) =>
-        [
-            .. from place in places
+    public static ShownRequest[] Unnumbered(string state, IEnumerable<ApprovalPlace> places)
+    {
+        var all =
+            from place in places
             from request in place.Approvals.All
-            where request is not { State: RequestState.Approved, PassedAt: not null }
-            select new ShownRequest(place, request, null) { StateFolder = state, IsWithdrawn = place.Approvals.IsWithdrawn(request) },
-        ];
+            select new ShownRequest(place, request, null) { StateFolder = state, IsWithdrawn = place.Approvals.IsWithdrawn(request) };
+
+        // A question that has passed in a project was never put to the owner.
+        return [.. all.Where(shown => shown.Request is not { State: RequestState.Approved, PassedAt: not null })];
+    }
 
     public ShownRequest? Approve() => Decide(RequestState.Approved);
 

@@ -74,7 +74,8 @@ internal sealed class NodeProjectCommand
             ["finding"] = asked.Finding,
         };
 
-    private static string StateOf(StewardedProject stewarded) => $"{stewarded.Project.StateAt(TimeProvider.System.GetUtcNow())}".ToLowerInvariant();
+    private static string StateOf(StewardedProject stewarded) =>
+        $"{stewarded.Project.StateAt(TimeProvider.System.GetUtcNow())}".ToLowerInvariant();
 
     private static void Write(TextWriter output, StewardedProject stewarded)
     {
@@ -88,7 +89,9 @@ internal sealed class NodeProjectCommand
             $"used: {ProjectWords.Counts(project.ReadUse(), project.Terms.Scope)}",
         ];
         var findings = project.ReadFindings().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Finding}");
-        string heading = TextTable.Printable($"{project.Request.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}");
+        string heading = TextTable.Printable(
+            $"{project.Request.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}"
+        );
         string[] lines = [.. ProjectWords.Section(heading, terms), .. ProjectWords.Section("Findings that have passed unasked:", findings)];
         Array.ForEach(lines, output.WriteLine);
     }

@@ -41,7 +41,10 @@ internal sealed class ProjectCommand
             Description = "Set a key of the project, e.g. --set max-questions=500 (repeatable).",
             DefaultValueFactory = _ => [],
         };
-        var wait = new Option<bool>("--wait") { Description = "Wait until every owner has decided, and exit with 1 unless all have approved it." };
+        var wait = new Option<bool>("--wait")
+        {
+            Description = "Wait until every owner has decided, and exit with 1 unless all have approved it.",
+        };
         var command = new Command(
             "propose",
             $"""
@@ -63,7 +66,9 @@ internal sealed class ProjectCommand
             _json,
         };
         _server.AddTo(command);
-        command.SetAction((parsed, stop) => ProposeAsync(parsed, parsed.GetValue(file), parsed.GetValue(set)!, parsed.GetValue(wait), stop));
+        command.SetAction(
+            (parsed, stop) => ProposeAsync(parsed, parsed.GetValue(file), parsed.GetValue(set)!, parsed.GetValue(wait), stop)
+        );
         return command;
     }
 

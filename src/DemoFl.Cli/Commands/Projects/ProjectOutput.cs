@@ -41,7 +41,14 @@ internal static class ProjectOutput
         foreach (var (entry, terms) in projects)
         {
             int approvals = entry.Sites.Count(site => site.Standing?.State == ProjectState.Approved);
-            table.Add($"{entry.Number}", terms.Name, entry.Author, $"{terms.Scope.Ends:O}", $"{approvals} of {terms.Sites.Length}", terms.Purpose);
+            table.Add(
+                $"{entry.Number}",
+                terms.Name,
+                entry.Author,
+                $"{terms.Scope.Ends:O}",
+                $"{approvals} of {terms.Sites.Length}",
+                terms.Purpose
+            );
         }
 
         table.Write(output);

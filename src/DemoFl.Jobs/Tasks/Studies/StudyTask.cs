@@ -52,7 +52,7 @@ internal abstract class StudyTask : QueryTask
     /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
     public static int? NamedKMin(JobValues values) => values.IsGiven(AggregationKeys.KMin.Key) ? values.KMin : null;
 
-    /// <summary>A project answers each question as a plan of its own, which the node rates and, within the project's risk, approves.</summary>
+    /// <summary>A project answers each question as a plan of its own, which the node rates and may approve.</summary>
     public override StudyPlan? PlanOf(JobValues values)
     {
         if (!values.IsInProject() || values.NamedLevel() is not null)
