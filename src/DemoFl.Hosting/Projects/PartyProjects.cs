@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;

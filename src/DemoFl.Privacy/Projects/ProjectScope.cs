@@ -88,7 +88,8 @@ internal sealed record ProjectCounts(long Questions = 0, long Calls = 0, long Nu
 
     public static ProjectCounts Combine(ProjectCounts one, ProjectCounts other, Func<long, long, long> combine)
     {
-        long[] counts = [.. one.Named().Zip(other.Named(), (first, second) => combine(first.Count, second.Count))];
+        var pairs = one.Named().Zip(other.Named());
+        long[] counts = [.. pairs.Select(pair => combine(pair.First.Count, pair.Second.Count))];
         return new ProjectCounts(counts[0], counts[1], counts[2], counts[3], counts[4]);
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Privacy;

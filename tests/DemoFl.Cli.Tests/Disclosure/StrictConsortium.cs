@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.Cli.Tests.Code;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;

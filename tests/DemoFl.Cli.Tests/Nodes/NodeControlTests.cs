@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Code;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Telemetry;
-using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;

@@ -1,4 +1,3 @@
-using DemoFl.Cli.Tests.Python;
 using DemoFl.JobCode;
 using DemoFl.Node;
 using DemoFl.Node.Standby;

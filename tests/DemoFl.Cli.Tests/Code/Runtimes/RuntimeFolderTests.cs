@@ -1,4 +1,3 @@
-using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
 
 namespace DemoFl.Cli.Tests.Code;

@@ -102,7 +102,7 @@ internal sealed class InventingServer
     }
 
     /// <summary>The keys of the job, with the defaults that <see cref="ProjectSubmission"/> would add.</summary>
-    private IEnumerable<string> KeysOf(Step step, string[] sites)
+    private List<string> KeysOf(Step step, string[] sites)
     {
         string column = step.Has(Trait.Secret) ? "secret" : "dose";
         string rules = ArgumentRules.Of(OwnedNode.MarksOf(_proposal))?.ToJson() ?? "none";
