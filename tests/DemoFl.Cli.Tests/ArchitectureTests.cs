@@ -38,7 +38,7 @@ public sealed class ArchitectureTests
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
         { "DemoFl.Coordinator", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Mesh", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "DemoFl.Server", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh"] },
+        { "DemoFl.Server", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh"] },
         { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire"] },
         { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node"] },
         { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },

@@ -89,9 +89,9 @@ internal sealed class ProjectSubmission : IDisposable
 
         // A query needs all its sites anyway, and a k-min of its own would also be the number of sites that must inform each estimate.
         // A proposal has the project's, so that each policy judges the smallest sum, and so has a job that may lose sites.
-        var task = Release2Submission.TaskOf(given);
+        bool isProposal = given.GetValueOrDefault(TaskRegistry.Key) == ProjectTerms.Key;
         bool maySettle = given.GetValueOrDefault(SettleKey.Key, QueryKey.None) != QueryKey.None;
-        if (!task.NeedsEveryParty || task is ProposalTask || maySettle)
+        if (!Release2Submission.TaskOf(given).NeedsEveryParty || isProposal || maySettle)
         {
             defaults[AggregationKeys.KMin.Key] = $"{terms.MinSites}";
         }

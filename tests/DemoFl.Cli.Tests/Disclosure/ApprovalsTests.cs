@@ -55,9 +55,10 @@ public sealed class ApprovalsTests : FolderTests
     [Fact]
     public void Source_OutsideTheOwnersCommands_ReadsDecisionsOnlyWhereConsentIsEnforced() =>
         Assert.Equal(
-            "CodeStore DatasetConsent FunctionsConsent JobConsent PersonRequest PlanReview RosterFollower SiteOwner TrainingCodeLog".Split(
-                ' '
-            ),
+            (
+                "CodeStore DatasetConsent FunctionsConsent JobConsent OwnedProject PendingDecisions PersonRequest PlanReview "
+                + "ProjectConsent RosterFollower SiteOwner TrainingCodeLog"
+            ).Split(' '),
             FilesWith(@"\bRequestState\b", "/DemoFl.Cli/Commands/", "/DemoFl.Marketplace/")
         );
 

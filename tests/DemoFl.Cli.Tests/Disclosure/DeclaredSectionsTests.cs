@@ -23,7 +23,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     public void Declarations_OfExactSumsThatAreRevealed_HaveATestHere() =>
         Assert.Equal(
             "cox curves evaluate functions histogram regression statistics study survival table-one training trees validate".Split(' '),
-            Declarations.All.Where(d => d is { SumsStaySecret: false, OwnLayout: null }).Select(d => d.Task).Distinct().Order()
+            Declarations.All.Where(HasDataInItsSums).Select(d => d.Task).Distinct().Order()
         );
 
     [Fact]
@@ -266,6 +266,10 @@ public sealed partial class DeclaredSectionsTests : FolderTests
 
         return [.. validation, (2 * layout.Width * layout.Measured.Length, "row count, gradient sum and Hessian sum of every bin")];
     }
+
+    /// <summary>A proposal's one round is of zeros.</summary>
+    private static bool HasDataInItsSums(Declaration declared) =>
+        declared is { SumsStaySecret: false, OwnLayout: null } && declared != ProjectDeclaration.Proposal;
 
     private static void AssertDeclared(string subject, int length, params (int Length, string Words)[] sections)
     {

@@ -107,7 +107,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Reading_AcceptedWithAProject_NeedsItsOwnApprovalOutside()
     {
-        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
+        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics", "study"] });
         string plain = service.Folder["schema.json"];
         string other = service.Folder["other.json"];
         const string Dose = "\"name\": \"dose\",";
@@ -162,11 +162,21 @@ public sealed class ProjectServiceTests
     public async Task Sites_OneIsAway_JobsThatMaySettleGoOnWithoutAFurtherRequest()
     {
         await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync("sites=east,north,south,west", "min-sites=3", "work=studies,functions");
+        await service.ApproveAsync("sites=east,north,south,west", "min-sites=3");
 
         Assert.Contains("settled without west", await service.AskAsync([.. Doses, "settle-after=1s"]), StringComparison.Ordinal);
         await service.AskAsync("task=table-one", "columns=age", "settle-after=1s");
+        Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
+    }
+
+    [Fact]
+    public async Task Sites_OneIsAway_FunctionsThatMaySettleGoOnWithoutAFurtherRequest()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("sites=east,north,south,west", "min-sites=3", "work=functions");
+
         await using var session = await service.OpenAsync("settle-after=1s");
+
         Assert.Equal(service.Sites.SelectMany(ProjectService.AgesAt).Sum(), await service.CallAsync(session, shift: 0));
         Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
     }
@@ -179,12 +189,11 @@ public sealed class ProjectServiceTests
         await service.AskAsync([.. Doses, "settle-after=1s"]);
         File.WriteAllLines(service.Folder["west.csv"], File.ReadAllLines(service.Folder["west.csv"])[..6]);
 
-        var job = await service.EndOfAsync(await service.SubmitAsync([.. Doses, "settle-after=1s"]));
+        uint job = await service.SubmitAsync([.. Doses, "settle-after=1s"]);
 
-        Assert.Equal(JobState.Failed, job.State);
-        Assert.Contains(service.Pending, request =>
-            $"{request.Request.Summary?.Also}".StartsWith("Without west", StringComparison.Ordinal)
-        );
+        await service.UntilWaitingAsync(job, "it waits for its owner's approval");
+        Assert.StartsWith("Without west", service.Pending[0].Request.Summary!.Also, StringComparison.Ordinal);
+        await ApproveUntilAnsweredAsync(service, job);
     }
 
     [Theory]
