@@ -17,7 +17,8 @@ internal static class ProjectWords
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
         {
             Answers =
-                $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} unasked. The server's users get totals of {sites} sites.",
+                $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} in {terms.Name} unasked. "
+                + $"The server's users get totals of {sites} sites.",
             Also = "High risks, code, and changed tables or sites still wait for you. You can narrow or end the project at any time.",
         };
         string[] details =
@@ -71,7 +72,10 @@ internal static class ProjectWords
 
     /// <inheritdoc cref="UsableCounts"/>
     public static string Counts(ProjectCounts counts, ProjectScope scope) =>
-        string.Join(", ", UsableCounts(counts, scope).Select(count => $"{count.Count:N0} {count.Noun}"));
+        string.Join(
+            ", ",
+            UsableCounts(counts, scope).Select(count => $"{count.Count:N0} {(count.Count == 1 ? count.Noun[..^1] : count.Noun)}")
+        );
 
     /// <summary>The counts that a project's kinds of work can use.</summary>
     public static (string Noun, long Count)[] UsableCounts(ProjectCounts counts, ProjectScope scope)

@@ -45,7 +45,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
             HasPrivateJobs = HasPrivateJobs,
             Await = Await,
         };
-        return Project?.Confine(table) ?? table;
+
+        // A plan announces all its columns, and its rating also reads those of earlier answers, which the project may lack.
+        return Project is null || Plan is not null ? table with { Project = Project } : Project.Confine(table);
     }
 
     /// <inheritdoc cref="OwnerTableSource.Project"/>

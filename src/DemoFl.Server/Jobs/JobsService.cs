@@ -30,9 +30,12 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         services.GetRequiredService<TimeProvider>())
     {
         Presence = services.GetRequiredService<Hosting.CurrentRun>().Presence,
+        ExclusionOf = services.GetRequiredService<Hosting.CurrentRun>().ExclusionOf,
     };
 
     private Presence.NodePresence Presence { get; init; } = new();
+
+    private Func<string, string?> ExclusionOf { get; init; } = _ => null;
 
     public override Task<JobEntry> Submit(JobSubmission request, ServerCallContext context) =>
         QueueAsync(Caller.Of(context), "submit", "", _ => Task.FromResult(request), context.CancellationToken);
@@ -66,7 +69,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
     }
 
-    public override async Task Projects(ProjectsRequest request, IServerStreamWriter<ProjectEntry> responseStream, ServerCallContext context)
+    public override async Task Projects(
+        ProjectsRequest request, IServerStreamWriter<ProjectEntry> responseStream, ServerCallContext context)
     {
         var cancellation = context.CancellationToken;
         await RequireCoordinatorAsync(cancellation);
@@ -77,7 +81,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
             await FetchAsync(job, job.Inputs, cancellation);
             if (Proposals.TermsOf(book, job) is { } terms && (JobAccess.MaySee(caller, job) || terms.Scope.Analysts.Contains(caller.Name)))
             {
-                await responseStream.WriteAsync(Proposals.EntryOf(job, terms, Presence), cancellation);
+                await responseStream.WriteAsync(Proposals.EntryOf(job, terms, Presence, ExclusionOf), cancellation);
             }
         }
     }

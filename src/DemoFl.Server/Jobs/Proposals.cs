@@ -30,7 +30,7 @@ internal static class Proposals
         }
     }
 
-    public static ProjectEntry EntryOf(JobEntry job, ProjectTerms terms, NodePresence presence)
+    public static ProjectEntry EntryOf(JobEntry job, ProjectTerms terms, NodePresence presence, Func<string, string?> exclusionOf)
     {
         var entry = new ProjectEntry
         {
@@ -45,13 +45,14 @@ internal static class Proposals
         string failure = job.State == JobState.Failed ? job.Reason : "";
         foreach (string site in terms.Sites)
         {
+            string? refusal = reasons[site].FirstOrDefault() ?? exclusionOf(site);
             entry.Sites.Add(
                 new ProjectSite
                 {
                     Name = site,
                     Online = online.Contains(site),
                     Standing = standings.GetValueOrDefault(site),
-                    Refusal = reasons[site].FirstOrDefault() ?? (standings.ContainsKey(site) || !online.Contains(site) ? "" : failure),
+                    Refusal = refusal ?? (standings.ContainsKey(site) || !online.Contains(site) ? "" : failure),
                 }
             );
         }

@@ -238,6 +238,19 @@ public sealed class ProjectServiceTests
     }
 
     [Fact]
+    public async Task Steward_RemovesAColumnThatHasAnswered_QuestionsOnOthersStillPass()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.AskAsync(Doses);
+        await service.StewardAsync("north", "--set", "columns=age,died");
+
+        await service.AskAsync("task=regression", "formula=died ~ age");
+
+        Assert.Single(service.RequestsAt("north"));
+    }
+
+    [Fact]
     public async Task Steward_EndsTheProject_EndsItsRunningJobs()
     {
         await using var service = await ProjectService.StartAsync();
@@ -329,6 +342,16 @@ public sealed class ProjectServiceTests
         Assert.Equal(300, (int)newest["limits"]!["questions"]!);
         Assert.Equal("age", (string?)newest["schema"]!["fields"]![0]!["name"]);
         Assert.Equal("offline", (string?)newest["standing"]![0]!["state"]);
+    }
+
+    [Fact]
+    public async Task Propose_ASiteIsMisspelt_ShowsThatTheRosterLacksIt()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+
+        var project = await service.ProposeAsync("sites=east,north,wset");
+
+        Assert.Contains("not in the roster", $"{project["standing"]![2]!["reason"]}", StringComparison.Ordinal);
     }
 
     [Fact]

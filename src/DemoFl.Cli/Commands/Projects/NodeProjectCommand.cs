@@ -104,7 +104,9 @@ internal sealed class NodeProjectCommand
         var found = Find(state, name);
         if (name is not null && found is [])
         {
-            throw new CliException($"There is no project {TextTable.Printable(name)} in {state}. Pass the node's --config or --state.");
+            string[] known = [.. Find(state, name: null).Select(other => other.Project.Terms.Name).Distinct()];
+            string remedy = known is [] ? "Pass the node's --config or --state" : $"Name one of these: {string.Join(", ", known)}";
+            throw new CliException($"There is no project {TextTable.Printable(name)} in {state}. {remedy}.");
         }
 
         if (changes is not [] || parsed.GetValue(_end))

@@ -98,9 +98,13 @@ internal sealed class ProjectFile
         var file = new ProjectFile(path: null, changes, OwnerKeys);
         var scope = file.ScopeFrom(present);
         file.RequireNoErrors();
-        return scope.IsWithin(terms.Scope)
-            ? scope
-            : throw new SettingsException("That would allow more than the analyst has proposed. Choose values within the project's terms.");
+        if (scope.IsWithin(terms.Scope))
+        {
+            return scope;
+        }
+
+        string most = ProjectWords.Changes(terms, scope, scope.Within(terms.Scope));
+        throw new SettingsException($"That would allow more than the analyst has proposed. Of those values, you can set: {most}.");
     }
 
     private static int? CountIn(string text) =>
