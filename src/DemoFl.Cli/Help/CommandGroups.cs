@@ -9,7 +9,7 @@ internal static class CommandGroups
     [
         ("Try it on one machine", ["demo", "run", "doctor"]),
         ("Data and results", ["data", "model", "plot"]),
-        ("Run a federation", ["kit", "server", "node", "institution", "job", "drive", "approve"]),
+        ("Run a federation", ["kit", "server", "node", "institution", "job", "project", "drive", "approve"]),
         ("Operate", ["status", "health", "profile", "config", "backup", "audit"]),
         ("Plan and assess", ["plan", "privacy", "attack"]),
         ("Ledger and market", ["ledger", "market"]),

@@ -18,7 +18,7 @@ public sealed class DeclarationTests : FolderTests
     public void Declarations_OfTasksThatOwnersAllow_HaveAHandlerOfTheDeclaredKind()
     {
         var unread = new PartyDataset(_ => [], () => throw new NoAnswerException("unread"), MinRows: 10, KeepsBook: false);
-        var handlers = TaskRegistry.HandlersFor(TaskRegistry.Consents, unread);
+        var handlers = TaskRegistry.HandlersFor([.. TaskRegistry.Consents, ProjectDeclaration.Proposal.Task], unread);
         Assert.All(Declarations.All.Where(d => d is { IsAllowedByDefault: false, OwnLayout: null }), d =>
             Assert.Equal(d.SumsStaySecret, handlers[d.Subject] is IJointSubject)
         );
