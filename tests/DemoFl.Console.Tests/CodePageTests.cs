@@ -21,7 +21,16 @@ public sealed class CodePageTests(Chromium chromium)
         sites.Folder.Write("start.safetensors", [.. BitConverter.GetBytes((long)header.Length), .. header, 0, 0, 0, 0]);
         var server = sites.Start("server --port 0 --folder run --set code=code --set start=start.safetensors");
         var address = (await TrialSites.EventAsync(server, "listening"))["address"];
-        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python python3 --page 0");
+
+        // The node checks the interpreter's packages before it asks its owner.
+        string package = Path.Combine(Repository.Root, "src", "python");
+        string python = sites.Folder.Write("python", $"#!/bin/sh\nPYTHONPATH='{package}' exec /usr/bin/python3 -B \"$@\"\n");
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(python, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python {python} --page 0");
         var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
         var key = System.Text.Json.Nodes.JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
 

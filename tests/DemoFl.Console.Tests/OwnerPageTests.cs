@@ -239,7 +239,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await ShowsAsync(_page, "#request", "<i>job</i>");
         await DecideAsync("Approve");
         await OpenAsync("Requests", "Nothing waits");
-        await ShowsAsync(_page, "#job", "<i>learn</i>");
+        await ShowsAsync(_page, "#jobs", "<i>learn</i>");
         await LookAsync(_page, "running");
     }
 

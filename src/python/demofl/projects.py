@@ -95,7 +95,7 @@ class Project:
 
     def _take(self, event: Event, progress: bool) -> None:
         if self._proposal._is_current_refusal(event):
-            raise Error(f"The project {self.name} is refused: {event['reason']}. It stays proposed in case the owners allow it.")
+            raise Error(f"The project {self.name} is refused: {event['reason']}.")
         if progress and event.get("event") == "waiting":
             print(event["text"], flush=True)
 

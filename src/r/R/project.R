@@ -39,8 +39,7 @@ await_owners <- function(service, project, progress, timeout) {
       show_progress(event)
     }
     if (is_current_refusal(proposal, event)) {
-      refusal <- paste0("The project ", project$name, " is refused: ", event[["reason"]], ".")
-      fail(refusal, " It stays proposed in case the owners allow it.", exit_code = 1L)
+      fail("The project ", project$name, " is refused: ", event[["reason"]], ".", exit_code = 1L)
     }
   }
   say_how_to_continue <- function(interrupt) message("The project ", project$name, " is not approved yet. ", remedy)

@@ -53,7 +53,10 @@ public sealed class PolicyMatrixTests : FolderTests
     };
 
     /// <summary>Keys with tests of their own: the first two below, the others with their features.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites", "signed-code"];
+    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites", "signed-code", "projects", "max-project-days"];
+
+    /// <summary>These do not concern a proposal, whose round is of zeros. They apply to each of the project's jobs.</summary>
+    private static readonly string[] AboutAnswers = ["subjects", "level", "max-epsilon"];
 
     public static TheoryData<string> Subjects =>
         [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];
@@ -71,6 +74,7 @@ public sealed class PolicyMatrixTests : FolderTests
         await using var federation = await Federation.StartAsync(JobOf(declared));
         var refusing = Forbidding
             .Where(key => key.Value(declared) is not null)
+            .Where(key => declared != ProjectDeclaration.Proposal || !AboutAnswers.Contains(key.Key))
             .Select(key => Join(federation, declared, key.Key, $"{key.Key}: {key.Value(declared)}", canLead: false))
             .ToArray();
 

@@ -8,7 +8,7 @@ public sealed class GoldenCommandTests
 {
     /// <summary>
     /// These download a dataset, compute for many seconds or depend on the machine or on timing. The commands of site functions need
-    /// approving owners, and the tests in Drivers compare their whole output.
+    /// approving owners, and the tests in Drivers compare their whole output. Those of projects need such owners too.
     /// </summary>
     private static readonly string[] Unscripted =
     [
@@ -21,6 +21,10 @@ public sealed class GoldenCommandTests
         "demofl job resume",
         "demofl job stop",
         "demofl market demo",
+        "demofl node project",
+        "demofl project list",
+        "demofl project propose",
+        "demofl project show",
     ];
 
     private static string[] Scripts => Directory.GetFiles(GoldenFile.PathOf("Commands"));

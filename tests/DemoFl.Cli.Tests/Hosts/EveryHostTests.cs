@@ -13,11 +13,11 @@ public sealed class EveryHostTests : IDisposable
 
     private string[] Audited => field ??= ["--policy", _folder.Write("audited.yaml", "level: audited")];
 
-    /// <summary>An evaluation needs trainers, and site functions a driver. Both have tests of their own.</summary>
+    /// <summary>An evaluation needs trainers, site functions a driver, and a proposal a service. Each has tests of their own.</summary>
     [Fact]
     public void SampleJobs_CoverEveryTask() =>
         Assert.Equal(
-            TaskRegistry.All.Where(task => task is not (EvaluateTask or FunctionsTask)).Select(task => task.Name).Distinct().Order(),
+            TaskRegistry.All.Where(task => task is not (EvaluateTask or FunctionsTask or ProposalTask)).Select(task => task.Name).Distinct().Order(),
             SampleJobs.All.Select(job => job.Task).Distinct().Order()
         );
 

@@ -28,6 +28,8 @@ public sealed class PolicyReaderTests : FolderTests
         { "max-rounds-a-day", ["1", "1000000000"], ["0", "-1"] },
         { "standardize", ["true", "false", "False"], ["yes", ""] },
         { "plans", ["true", "false", "False"], ["yes", ""] },
+        { "projects", ["true", "false"], ["ask", ""] },
+        { "max-project-days", ["1", "36500"], ["0", "36501"] },
         { "by-site", ["true", "false"], ["ask", ""] },
         { "signed-code", ["true", "false"], ["ask", ""] },
         { "two-sites", ["true"], ["2", ""] },

@@ -96,7 +96,7 @@ def test_waiting_ends_when_the_owners_deny_the_project(service):
     for site in SITES:
         decide(service, site, "--deny", "--note=Ask the board first.")
 
-    with pytest.raises(demofl.Error, match="The project trial is refused.*Ask the board first"):
+    with pytest.raises(demofl.Error, match="denied the project.*Ask the board first"):
         project.wait(timeout=JOB_SECONDS)
     assert list(project.sites().state) == ["denied"] * 3
 
