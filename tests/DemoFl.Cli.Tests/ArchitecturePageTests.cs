@@ -63,7 +63,12 @@ public sealed class ArchitecturePageTests
         const string OfProcess =
             @"(?<![\w.])Console\.(In|Out|Error|Write\w*|Read\w*|Is\w+)\b|Environment\.(GetEnvironmentVariable|CurrentDirectory)"
             + @"|new ProcessStartInfo";
-        string[] processWide = ["CommandContext.cs", "MappedMemory.cs", "OtlpExport.cs", "RedirectedOutput.cs", "StartInfo.cs"];
+
+        // Slurm's agent and relay always have processes of their own.
+        string[] processWide =
+        [
+            "CommandContext.cs", "MappedMemory.cs", "OtlpExport.cs", "RedirectedOutput.cs", "SlurmAgent.cs", "SlurmRelay.cs", "StartInfo.cs",
+        ];
         Assert.Equal(processWide, FilesWith(OfProcess).Select(Path.GetFileName).Order());
     }
 

@@ -90,6 +90,15 @@ public sealed class JobReferenceTests
                     (string[])["turns", "work", "work:1", "work:9999", "work:0", "work:10000", "work:01", "turns:1", "", "work:"],
                     t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
                 break;
+            case "string" when key == "runtime":
+                Assert.All(
+                    (string[])["gpu", "r_4-3", "", "GPU", "a.b", new('x', 40), new('x', 41)],
+                    t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
+                break;
+            case var _ when key == "settle-after":
+                Assert.True(Accepts(key, "1s") && Accepts(key, "720h"));
+                Assert.False(Accepts(key, "999ms") || Accepts(key, "721h") || Accepts(key, "soon"));
+                break;
             case "string" when property["pattern"] is { } pattern:
                 Assert.All((string[])["500ms", "1.5s", ".5s", "2m", "1.s"], t => Assert.Matches(pattern.GetValue<string>(), t));
                 Assert.All((string[])["", "5", "s", "5 s", "-1s", "1d", ".s", "1s\n2"], t =>

@@ -41,7 +41,7 @@ internal static class SettleKey
             return null;
         }
 
-        if (!values.Task.CanSettle || values.IsPrivate)
+        if (!values.Task.CanSettle || values.Epsilon > 0)
         {
             return $"{Key} is set, but applies only to studies, plans and site functions without an epsilon. Leave it out.";
         }
