@@ -51,8 +51,12 @@ public sealed class LocalLedgerTests
         using var made = new SyntheticLedger(holders: 3, writers: "work");
         var seen = await made.WriteAsync(4);
         Assert.Equal(4, seen.State.Height);
-        Assert.All(seen.Blocks, b =>
-            Assert.True(WorkTarget.IsReached(b.Block.Head.Hash, b.Block.Head.Difficulty) && b.Block.Head.Difficulty >= WorkTarget.First)
+        Assert.All(seen.Blocks, b => Assert.True(WorkTarget.IsReached(b.Block.Head.Hash, b.Block.Head.Difficulty)));
+
+        // A slow block lowers the difficulty, by half at most.
+        Assert.Equal(WorkTarget.First, seen.Blocks.First().Block.Head.Difficulty);
+        Assert.All(seen.Blocks.Zip(seen.Blocks.Skip(1)), pair =>
+            Assert.True(pair.Second.Block.Head.Difficulty >= pair.First.Block.Head.Difficulty / 2)
         );
     }
 

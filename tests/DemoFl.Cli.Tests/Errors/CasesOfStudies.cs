@@ -7,7 +7,7 @@ internal static class CasesOfStudies
 
     public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
     {
-        ["Option '--schema' is required. Give it, or a --cohort file that names the schema."] = _ => ["stats", "table-one"],
+        ["Option '--schema' is required. Give it, or a --project, or a --cohort file that names the schema."] = _ => ["stats", "table-one"],
         ["In '{expression}': {problem}."] = f => ["stats", "table-one", "--cohort", Cohort(f), "--where", "age >"],
         ["The schema has no target. Set formula, for example to 'died ~ age + sex'."] = f =>
             ["stats", "regression", "--cohort", Cohort(f), "--robust"],

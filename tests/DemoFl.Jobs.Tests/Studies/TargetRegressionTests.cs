@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
@@ -182,14 +183,21 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
         };
     }
 
-    /// <summary>Covers every entry of the disclosure log and of the question log, without their random nonces and times.</summary>
+    /// <summary>Covers every entry of both logs, without their random nonces and times, and the checksums that release 3 lacked.</summary>
     private static string DigestOfLog(Hospitals sites, int site)
     {
         using var bytes = new MemoryStream();
-        (DisclosureLogFile.Read(sites.SourceOf(site).Book) with { Signer = [], Marks = [] }).Write(bytes);
+        var log = DisclosureLogFile.Read(sites.SourceOf(site).Book) with { Signer = [], Marks = [] };
+        foreach (var sketch in log.Answers.Concat(log.Samples).SelectMany(entry => entry.Columns.Values))
+        {
+            sketch.Checksum = null;
+        }
+
+        log.Write(bytes);
         foreach (var question in sites.QuestionsAt(site))
         {
-            JsonSerializer.Serialize(bytes, question with { Time = default }, QuestionLogJson.Default.LoggedQuestion);
+            string json = JsonSerializer.Serialize(question with { Time = default }, QuestionLogJson.Default.LoggedQuestion);
+            bytes.Write(Encoding.UTF8.GetBytes(Regex.Replace(json, @",""checksum"":(\d+|null)", "", RegexOptions.IgnoreCase)));
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(bytes.ToArray()))[..16];
