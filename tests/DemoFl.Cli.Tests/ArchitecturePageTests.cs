@@ -67,7 +67,13 @@ public sealed class ArchitecturePageTests
         // Slurm's agent and relay always have processes of their own.
         string[] processWide =
         [
-            "CommandContext.cs", "MappedMemory.cs", "OtlpExport.cs", "RedirectedOutput.cs", "SlurmAgent.cs", "SlurmRelay.cs", "StartInfo.cs",
+            "CommandContext.cs",
+            "MappedMemory.cs",
+            "OtlpExport.cs",
+            "RedirectedOutput.cs",
+            "SlurmAgent.cs",
+            "SlurmRelay.cs",
+            "StartInfo.cs",
         ];
         Assert.Equal(processWide, FilesWith(OfProcess).Select(Path.GetFileName).Order());
     }

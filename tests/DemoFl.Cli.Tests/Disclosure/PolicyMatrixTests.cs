@@ -53,7 +53,18 @@ public sealed class PolicyMatrixTests : FolderTests
     };
 
     /// <summary>Keys with tests of their own: the first two below, the others with their features.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead", "by-site", "two-sites", "signed-code", "projects", "max-project-days"];
+    private static readonly string[] Elsewhere =
+    [
+        "standardize",
+        "columns",
+        "hybrid-keys",
+        "lead",
+        "by-site",
+        "two-sites",
+        "signed-code",
+        "projects",
+        "max-project-days",
+    ];
 
     /// <summary>These do not concern a proposal, whose round is of zeros. They apply to each of the project's jobs.</summary>
     private static readonly string[] AboutAnswers = ["subjects", "level", "max-epsilon"];

@@ -17,7 +17,11 @@ public sealed class EveryHostTests : IDisposable
     [Fact]
     public void SampleJobs_CoverEveryTask() =>
         Assert.Equal(
-            TaskRegistry.All.Where(task => task is not (EvaluateTask or FunctionsTask or ProposalTask)).Select(task => task.Name).Distinct().Order(),
+            TaskRegistry
+                .All.Where(task => task is not (EvaluateTask or FunctionsTask or ProposalTask))
+                .Select(task => task.Name)
+                .Distinct()
+                .Order(),
             SampleJobs.All.Select(job => job.Task).Distinct().Order()
         );
 

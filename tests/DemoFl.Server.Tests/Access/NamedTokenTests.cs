@@ -17,7 +17,7 @@ public sealed class NamedTokenTests : FolderTests
         string[] jobs = [.. V1.Jobs.Descriptor.Methods.Select(m => $"Jobs/{m.Name}")];
         string[] all = [.. jobs, .. AccessTokens.Descriptor.Methods.Select(m => $"AccessTokens/{m.Name}")];
 
-        Assert.Equal(["Jobs/List", "Jobs/Show", "Jobs/Follow", "Jobs/Download"], await AllowedAsync(AccessRole.Viewer));
+        Assert.Equal(["Jobs/List", "Jobs/Show", "Jobs/Follow", "Jobs/Download", "Jobs/Projects"], await AllowedAsync(AccessRole.Viewer));
         Assert.Equal(jobs, await AllowedAsync(AccessRole.Analyst));
         Assert.Equal(all, await AllowedAsync(AccessRole.Administrator));
 

@@ -223,6 +223,11 @@ public sealed class PrivateJobTests : FolderTests
                 return $"{await service.Coordinator.GetStatusAsync(new StatusRequest(), As(user))}";
             case ["demofl.v1.Jobs", "List"] when user is not null:
                 return $"{await service.Jobs.ListAsync(new JobListRequest(), As(user))}";
+            case ["demofl.v1.Jobs", "Projects"] when user is not null:
+                using (var projects = service.Jobs.Projects(new ProjectsRequest(), As(user)))
+                {
+                    return string.Concat(await projects.ResponseStream.ReadAllAsync().ToListAsync());
+                }
         }
 
         var bytes = Marshallers.Create(message => message, (byte[] message) => message);
