@@ -53,7 +53,8 @@ public sealed class PolicyReaderTests : FolderTests
         foreach (string value in good)
         {
             bool isDefault =
-                (key, value) is ("standardize" or "training" or "plans" or "lead", "true") or ("hybrid-keys" or "fixed-parties", "false");
+                (key, value) is ("standardize" or "training" or "plans" or "projects" or "lead", "true")
+                    or ("hybrid-keys" or "fixed-parties", "false");
             Assert.Equal(isDefault, Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 
