@@ -85,7 +85,10 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Matches(@"(?m)^site +south +removed", output);
         Assert.Equal(2, Regex.Count(output, @"(?m)^ *[13] +job +succeeded .* ada\b"));
         Assert.Contains("[exposed-by-jobs]", File.ReadAllText(Folder["west", "node.log"]), StringComparison.Ordinal);
-        Assert.InRange(AccuracyIn(output), 75, 100);
+
+        // Guessing gets 51 %, and a model that reads the follow-up time over 75 %.
+        Assert.InRange(AccuracyIn(output), 53, 68);
+        Assert.Contains("Risk factors for death after treatment", output, StringComparison.Ordinal);
         Assert.Contains("masked vectors left this node", output, StringComparison.Ordinal);
     }
 
