@@ -47,6 +47,6 @@ __all__ = [
 
 def __getattr__(name: str):
     """Imports the modules for optional frameworks on first use."""
-    if name in ("lightning", "pytorch", "scikit", "tracking"):
+    if name in ("lightning", "pytorch", "ray", "scikit", "tracking"):
         return _importlib.import_module(f".{name}", __name__)
     raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -73,8 +73,9 @@ def run(
         whenever that party trains or evaluates. Only the trainer's ``party_state()`` outlives the call, in the run's folder.
         A later run with the same function continues from those states if it evaluates the final model or starts from it.
     executor
-        A ``concurrent.futures.Executor`` on which the trainers work, such as Dask's ``client.get_executor(pure=False)``. Its workers get
-        a pickled trainer, or the function ``trainer``, with every call, and see the party's data and unmasked update.
+        A ``concurrent.futures.Executor`` on which the trainers work, such as :class:`demofl.ray.RayExecutor` or Dask's
+        ``client.get_executor(pure=False)``. Its workers get a pickled trainer, or the function ``trainer``, and see the party's data
+        and unmasked update.
     spares
         The number of nodes without data, which only lead. They take the names of the job's ``candidates`` that are not parties.
     fail_on_warning

@@ -57,7 +57,7 @@ def test_every_public_module_is_an_attribute_of_the_package():
 
     listed = output_of("-c", "import demofl; print(*dir(demofl))").split()
 
-    assert modules - set(listed) == {"lightning", "pytorch", "scikit", "tracking"}  # these would load their frameworks
+    assert modules - set(listed) == {"lightning", "pytorch", "ray", "scikit", "tracking"}  # these would load their frameworks
 
 
 def test_the_examples_start_an_assembly_with_dotnet_as_the_package_does(monkeypatch):

@@ -15,10 +15,8 @@ public sealed class FrameworkTests
     public async Task Lora_SiteOfTwoRanks_SendsOnlyAdaptersAndEqualsFedAvg()
     {
         using var folder = new TemporaryFolder();
-        string[] isolated = ["--map-root-user", "--net", "sh", "-c", "PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec \"$@\"", "sh"];
-        string[] example = [Program, InPackage("examples/lora.py"), "--out", folder.Path];
 
-        string output = await Interpreter.RunInAsync("unshare", [.. isolated, .. example]).SucceededAsync();
+        string output = await RunOnLoopbackAsync(InPackage("examples/lora.py"), "--out", folder.Path);
 
         ExampleTests.AssertPrintsQuote("plain FedAvg loop", output);
         Assert.True(File.Exists(folder["lora.png"]));
@@ -45,6 +43,9 @@ public sealed class FrameworkTests
     [FrameworkFact("pytest", "torch", "pandas", "distributed")]
     public Task Dask_ItsOwnTests_Pass() => PassAsync("tests/test_dask.py");
 
+    [FrameworkFact("pytest", "torch", "pandas", "ray")]
+    public async Task Ray_ItsOwnTests_Pass() => Assert.DoesNotMatch(@"\d skipped", await RunOnLoopbackAsync(Pytest("tests/test_ray.py")));
+
     [QuickstartFact]
     public async Task FlowerQuickstart_LeaderKilled_EqualsFlowersFedAvg() =>
         Assert.Contains("killing the leader", await RunAsync(InPackage("examples/flower_check.py"), Quickstart!), StringComparison.Ordinal);
@@ -53,8 +54,17 @@ public sealed class FrameworkTests
 
     private static Task<string> RunAsync(params string[] arguments) => Interpreter.RunInAsync(Program, arguments).SucceededAsync();
 
-    private static async Task PassAsync(params string[] files) =>
-        Assert.DoesNotMatch(@"\d skipped", await RunAsync(["-m", "pytest", "-q", "-p", "no:cacheprovider", .. files.Select(InPackage)]));
+    private static Task<string> RunOnLoopbackAsync(params string[] arguments)
+    {
+        const string Script = "PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec env DEMOFL_ONLY_LOOPBACK=1 \"$@\"";
+        return Interpreter
+            .RunInAsync("unshare", ["--map-root-user", "--net", "sh", "-c", Script, "sh", Program, .. arguments])
+            .SucceededAsync();
+    }
+
+    private static string[] Pytest(params string[] files) => ["-m", "pytest", "-q", "-p", "no:cacheprovider", .. files.Select(InPackage)];
+
+    private static async Task PassAsync(params string[] files) => Assert.DoesNotMatch(@"\d skipped", await RunAsync(Pytest(files)));
 
     private class FrameworkFactAttribute : FactAttribute
     {

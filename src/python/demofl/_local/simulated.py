@@ -23,6 +23,7 @@ from ..trainer import Evaluation, Job, Parameters, Plan
 from .data_digest import digest_of
 from .made_states import MadeStates
 from .module_turns import made_alone
+from .parcels import Parcel
 
 _NOTICES = "_demofl_notices"  # the attribute in which a worker's exception carries them
 
@@ -79,7 +80,7 @@ class Maker:
         self.states = states
         self._executor = executor
         self._seeds = seeds
-        self._make = make if executor is None else dumps(make)
+        self._make = make if executor is None else Parcel(dumps(make), is_reusable=True)
         self._describing = threading.Lock()
         self._job: Optional[Job] = None
         self._shapes: Any = None
@@ -146,7 +147,7 @@ def _on_new(
     """The answer of a new trainer, its state afterwards, and the digest of its data."""
     def new() -> Any:
         with call.seeding(1):
-            return (pickle.loads(make) if isinstance(make, bytes) else make)(index)
+            return (make.open() if isinstance(make, Parcel) else make)(index)
 
     with made_alone(new) as trainer, contextlib.ExitStack() as stack:
         if supports(trainer, Enters):
@@ -196,10 +197,10 @@ def _names_state(trainer: Any) -> bool:
     return supports(kind, HasPartyState) and ("party_state" in vars(kind) or kind.__module__.startswith("demofl."))
 
 
-def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call, *arguments: Any) -> Any:
-    """Everything travels as bytes, so that a worker thread also gets copies, and no executor looks into them."""
-    detached = call._replace(plan=dataclasses.replace(call.plan, cancelled=bool))
-    future = executor.submit(_work, function, pickle.dumps((detached, *arguments)))
+def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call, source: Any, *arguments: Any) -> Any:
+    """Everything travels pickled, so that a worker thread also gets copies. ``source`` is the trainer, or the function that makes it."""
+    detached = call._replace(parameters={}, plan=dataclasses.replace(call.plan, cancelled=bool))
+    future = executor.submit(_work, function, Parcel(pickle.dumps(call.parameters)), source, pickle.dumps((detached, *arguments)))
     try:
         while not futures.wait([future], POLL_SECONDS).done:
             call.plan.check()
@@ -212,11 +213,12 @@ def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call
     return result
 
 
-def _work(function: Callable[..., Any], arguments: bytes) -> bytes:
+def _work(function: Callable[..., Any], model: Parcel, source: Any, arguments: bytes) -> bytes:
     notices = Notices()
     try:
         with sent_to(notices.add):
-            result = function(*pickle.loads(arguments))
+            call, *others = pickle.loads(arguments)
+            result = function(call._replace(parameters=model.open()), source, *others)
     except Exception as error:
         vars(error)[_NOTICES] = notices
         raise
