@@ -107,7 +107,8 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         asked.AppendTo(source.Book);
     }
 
-    private static OwnerRequest Describe(
+    /// <summary>In a project, the rows outside the cohort hide nobody, because another job can leave out just those.</summary>
+    private OwnerRequest Describe(
         OwnerRequest request,
         RowFilter filter,
         SchemaRows rows,
@@ -115,20 +116,31 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         CancellationToken cancellation
     )
     {
-        rows.Filter = filter;
+        var cohort = source.Project?.Terms.Where is { } where ? new RowFilter(where, rows.Schema) : null;
         rows.Warns = false;
-        while (rows.Read())
+        rows.TrackPersons(source.Person);
+        double[] row = new double[rows.Values.Length];
+        List<int> kept = [];
+        List<int> dropped = [];
+        for (int number = 0; rows.Read(); number++)
         {
             cancellation.ThrowIfCancellationRequested();
+            rows.Values.CopyTo(row);
+            if (!double.IsNaN(row[rows.Schema.Target!.Value]) && cohort?.Keeps(row) != false)
+            {
+                (filter.Keeps(row) ? kept : dropped).Add(number);
+            }
         }
 
         string[] details =
         [
-            $"It keeps {rows.Filtered.Kept} of your rows and leaves out {rows.Filtered.Dropped}.",
+            $"It keeps {kept.Count} of your rows{(cohort is null ? "" : " in the project's cohort")} and leaves out {dropped.Count}.",
             "Do not approve a filter that is aimed at a person. Whether the node then takes part would tell a fact about them.",
         ];
+        var ofRows = (kept.Count, dropped.Count);
+        var ofPersons = rows.IdentifyPersons() is { } persons ? (persons.CountIn(kept), persons.CountIn(dropped)) : ofRows;
         string[] columns = [.. fields.Select(field => rows.Schema.Fields[field].Name)];
-        return request with { Details = details, Summary = RequestRatings.OfFilter(rows.Filtered.Kept, rows.Filtered.Dropped, columns) };
+        return request with { Details = details, Summary = RequestRatings.OfFilter(ofRows, ofPersons, columns) };
     }
 
     /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>

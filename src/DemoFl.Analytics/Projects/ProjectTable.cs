@@ -67,7 +67,7 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
 
     /// <summary>The request that must be approved before the project gets answers from this version; null if none is needed.</summary>
     /// <param name="project">The project.</param>
-    /// <param name="answered">The versions that it has had answers from.</param>
+    /// <param name="answered">The versions that it or another project has had answers from.</param>
     /// <param name="minRows">The fewest persons who hide each other.</param>
     public OwnerRequest? RequestAfter(ProjectConsent project, RowSetSketch.PersonSet[] answered, int minRows)
     {
@@ -84,8 +84,8 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
 
         var finding = new RequestFinding(
             Risk.High,
-            $"The project's rows have changed in as few as {close.Min()} persons since it got answers from them. Comparing old and "
-                + "new answers exposes their values, unless other sites' data has changed too.",
+            $"The project's rows differ in as few as {close.Min()} persons from rows that it or another project got answers from. "
+                + "Comparing old and new answers exposes their values, unless other sites' data has changed too.",
             "Deny until more persons have changed, or put the earlier table back."
         );
         string title = $"The project {project.Terms.Name} on a changed table";

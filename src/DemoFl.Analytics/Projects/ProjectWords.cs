@@ -14,18 +14,21 @@ internal static class ProjectWords
         var scope = terms.Scope;
         string analysts = RequestWords.List(scope.Analysts, words: 3);
         string sites = terms.MinSites == terms.Sites.Length ? $"all {terms.MinSites}" : $"at least {terms.MinSites}";
+        string waiting = terms.Schema is null
+            ? "Code and changed sites still wait for you, but your node cannot notice changed data."
+            : "High risks, code, and changed tables or sites still wait for you.";
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
         {
             Answers =
                 $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} in {terms.Name} unasked. "
                 + $"The server's users get totals of {sites} sites.",
-            Also = "High risks, code, and changed tables or sites still wait for you. You can narrow or end the project at any time.",
+            Also = $"{waiting} You can narrow or end the project at any time.",
         };
         string[] details =
         [
             .. Section("The project's terms:", Terms(terms, scope).Append(Limits(scope))),
             .. Section("What runs without asking you:", Unasked(terms, scope)),
-            .. Section("What still waits for you:", Asked(scope)),
+            .. Section("What still waits for you:", Asked(terms, scope)),
             .. Section("What you trust:", Trusted),
         ];
         return terms.Request with
@@ -172,11 +175,14 @@ internal static class ProjectWords
         }
     }
 
-    private static IEnumerable<string> Asked(ProjectScope scope)
+    private static IEnumerable<string> Asked(ProjectTerms terms, ProjectScope scope)
     {
         yield return $"A question of {(scope.Risk == Risk.Low ? "medium or " : "")}high risk, or one that your node cannot test.";
-        yield return "Wider terms, a set of sites that could isolate one, and a table that has changed in only a few persons.";
-        yield return "Each version of a job's code, and code on nearly the same rows as an earlier answer.";
+        yield return "Wider terms, a set of sites that could isolate one, and each version of a job's code.";
+        yield return terms.Schema is null
+            ? "Changed data does not wait: without a schema, your node cannot compare it. The difference between two answers can expose "
+                + "a person who was added or corrected in between."
+            : "A table that has changed in only a few persons, and code on nearly the same rows as an earlier answer.";
         yield return "The release of your site's own figures, unless your policy sets by-site.";
     }
 }

@@ -43,7 +43,7 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     internal bool IsAudited { get; init; }
 
     /// <summary>Whether a question that would expose rows needs the owner's approval.</summary>
-    internal bool AsksOwner => KeepsBook && !IsAudited;
+    internal bool AsksOwner => KeepsBook && (!IsAudited || Project is not null);
 
     /// <summary>Whether the owner has started the job, as an institution does, and has thereby approved its filter.</summary>
     internal bool IsOwnJob { get; init; }

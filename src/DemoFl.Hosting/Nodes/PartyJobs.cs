@@ -207,11 +207,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     private static CodeSites? CodeSitesOf(ISupervisedJob? code, PartyDataset view) =>
         code switch
         {
-            FunctionsJob { HasTable: true } job => new(IsStrict: !view.IsAudited, job.Consent.IsToldOf) { Named = job.NamedSites },
-            CodeRun { Terms.EnterTable: not null } => new(IsStrict: !view.IsAudited, IsTold: _ => false),
-            _ when view.Project is not null => new(IsStrict: !view.IsAudited, IsTold: _ => false),
+            FunctionsJob { HasTable: true } job => new(IsStrict(view), job.Consent.IsToldOf) { Named = job.NamedSites },
+            CodeRun { Terms.EnterTable: not null } => new(IsStrict(view), IsTold: _ => false),
+            _ when view.Project is not null => new(IsStrict(view), IsTold: _ => false),
             _ => null,
         };
+
+    /// <summary>A project's request promises the owner that changed sites wait for her, at every level.</summary>
+    private static bool IsStrict(PartyDataset view) => !view.IsAudited || view.Project is not null;
 
     private void RequireCodeAndJob(JobOffer offer, CodeRun? code)
     {

@@ -279,7 +279,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     {
         var source = project.Place;
         RowSetSketch.PersonSet[] answered = [];
-        ExactGroup.Enter(() => answered = OwnerBook.Open(source.Book).UseOf(project.Id).Tables);
+        ExactGroup.Enter(() => answered = OwnerBook.Open(source.Book).ProjectTables());
         if (offer.Terms.Noise is null && table.RequestAfter(project, answered, host.MinRows) is { } request)
         {
             // Putting the earlier table back, or changing more of it, also ends the wait.

@@ -7,6 +7,10 @@ public sealed partial class OwnerBook
     /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
     internal ProjectUse UseOf(string project) => LoadUsable().UseOf(project);
 
+    /// <summary>The versions of the table that any project has had answers from. An analyst can compare those of two projects.</summary>
+    /// <inheritdoc cref="UseOf" path="/exception"/>
+    internal RowSetSketch.PersonSet[] ProjectTables() => [.. LoadUsable().Projects.SelectMany(use => use.Tables)];
+
     /// <summary>Charges a project before its answer is computed or sent. There are no refunds.</summary>
     /// <param name="project">The ID of its request.</param>
     /// <param name="cost">The answer's cost.</param>
@@ -27,8 +31,10 @@ public sealed partial class OwnerBook
         {
             if (asked.Count > left.Count)
             {
+                // The analyst knows every cost but the length of a table that is not released.
+                string needed = cost.ReleasedRows > 0 ? "more" : $"{asked.Count:N0}";
                 throw new BookRefusalException(
-                    $"the project's limit on {asked.Noun} leaves {left.Count:N0} at this site, and this needs {asked.Count:N0}; "
+                    $"the project's limit on {asked.Noun} leaves {left.Count:N0} at this site, and this needs {needed}; "
                         + "propose the project again with a higher limit"
                 );
             }

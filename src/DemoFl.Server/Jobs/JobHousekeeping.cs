@@ -45,8 +45,10 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults 
     }
 
     /// <summary>A project's jobs find its terms in its proposal, which therefore stays until the project has ended.</summary>
-    private bool MayExpire(JobEntry job) =>
-        JobStore.IsOver(job) && Proposals.TermsOf(store, job)?.Scope.HasEndedAt(TimeProvider.System.GetUtcNow()) != false;
+    private bool MayExpire(JobEntry job) => JobStore.IsOver(job) && (!Proposals.IsNamed(job, name: "") || HasProjectEnded(job));
+
+    /// <summary>False if the terms cannot be read now.</summary>
+    private bool HasProjectEnded(JobEntry job) => Proposals.TermsOf(store, job)?.Scope.HasEndedAt(TimeProvider.System.GetUtcNow()) == true;
 
     private async Task ExpireAsync(JobEntry job)
     {

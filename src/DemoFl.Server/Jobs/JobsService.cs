@@ -76,9 +76,18 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         await RequireCoordinatorAsync(cancellation);
         var caller = Caller.Of(context);
         await responseStream.WriteAsync(new ProjectEntry { Caller = caller.Name }, cancellation);
-        foreach (var job in book.Shown.Where(job => Proposals.IsNamed(job, request.Name)))
+        foreach (var job in Proposals.Named(book.Shown, request.Name))
         {
-            await FetchAsync(job, job.Inputs, cancellation);
+            try
+            {
+                await FetchAsync(job, job.Inputs, cancellation);
+            }
+            catch (RpcException) when (request.Name is "" || !JobAccess.MaySee(caller, job))
+            {
+                // One lost proposal must not hide the others. Asking for it by name gives the reason.
+                continue;
+            }
+
             if (Proposals.TermsOf(book, job) is { } terms && (JobAccess.MaySee(caller, job) || terms.Scope.Analysts.Contains(caller.Name)))
             {
                 await responseStream.WriteAsync(Proposals.EntryOf(job, terms, Presence, ExclusionOf), cancellation);

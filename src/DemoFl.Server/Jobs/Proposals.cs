@@ -16,6 +16,15 @@ internal static class Proposals
         return isProposal && (name is "" || name == $"{job.Number}" || name == job.Settings.GetValueOrDefault(JobInput.Project.Key));
     }
 
+    /// <summary>The proposals that a name stands for. One that was withdrawn leaves the name to its author's other versions.</summary>
+    public static JobEntry[] Named(IEnumerable<JobEntry> jobs, string name)
+    {
+        JobEntry[] named = [.. jobs.Where(job => IsNamed(job, name))];
+        return name is "" ? named : Array.FindAll(named, job => job.State != JobState.Stopped || !HasOtherVersion(job.Author));
+
+        bool HasOtherVersion(string author) => Array.Exists(named, job => job.Author == author && job.State != JobState.Stopped);
+    }
+
     /// <summary>The terms that a job proposes; null for any other job, and if they cannot be read.</summary>
     public static ProjectTerms? TermsOf(JobStore store, JobEntry job)
     {

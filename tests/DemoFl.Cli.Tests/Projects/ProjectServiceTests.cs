@@ -1,3 +1,4 @@
+using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Coordinator.Definitions;
@@ -102,6 +103,49 @@ public sealed class ProjectServiceTests
 
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
         Assert.Contains("on a changed table", Assert.Single(service.Pending).Request.Title, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Table_OnePatientCorrectedBeforeTheProjectsNextVersion_ItsFirstQuestionWaits()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.AskAsync("task=table-one", "columns=age");
+        service.CorrectOnePatient();
+        await service.ApproveAsync("max-questions=300");
+
+        uint job = await service.SubmitAsync("task=table-one", "columns=died");
+
+        await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
+        Assert.Contains("on a changed table", Assert.Single(service.Pending).Request.Title, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Sites_OneFewerAtLevelAudited_TrainingStillWaits()
+    {
+        var policy = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Audited } };
+        await using var service = await ProjectService.StartAsync(sites: 4, policy);
+        await service.ApproveAsync("min-sites=3", "work=training");
+        await service.AskAsync([.. Training, "rounds=1"]);
+
+        uint job = await service.SubmitAsync([.. Training, "rounds=1", "sites=east,north,south"]);
+
+        await service.UntilWaitingAsync(job, "it waits for its owner's approval");
+        Assert.Contains("changed set of 3 sites", service.Pending[0].Request.Title, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Propose_ANewVersionIsWithdrawn_TheNameMeansTheEarlierOne()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+        await service.ProposeAsync("sites=east,north,south");
+        await service.ProposeAsync("sites=east,north,south", "where=age > 40");
+
+        await JobCommand.Create().RunAsync(["stop", "2", .. service.Connection]);
+        await service.EndOfAsync(2);
+
+        Assert.Equal(1, (await ProjectCommand.Create().FactsAsync(["show", "trial", .. service.Connection])).Number("number"));
+        Assert.Equal(2, (await ProjectCommand.Create().FactsAsync(["show", "2", .. service.Connection])).Number("number"));
     }
 
     [Fact]
@@ -290,10 +334,11 @@ public sealed class ProjectServiceTests
     [InlineData("task=table-one|columns=age|sites=east,north,west", "its sites are east, north, south")]
     [InlineData("task=statistics", "use table-one")]
     [InlineData("model=linear|evaluate=false", "does not include training")]
+    [InlineData("task=functions|released=rows", "allows no released rows")]
     public async Task Submit_OutsideTheTerms_IsRefusedAtOnce(string keys, string words)
     {
         await using var service = await ProjectService.StartAsync(sites: 0);
-        await service.ProposeAsync("sites=east,north,south", "where=age > 40");
+        await service.ProposeAsync("sites=east,north,south", "where=age > 40", "work=studies,functions");
 
         var refusal = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(keys.Split('|')));
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);

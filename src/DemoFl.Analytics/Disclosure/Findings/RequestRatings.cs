@@ -70,12 +70,13 @@ internal static class RequestRatings
             Answers = "Any analyst's later jobs may read the columns this way.",
         };
 
-    public static RequestSummary OfFilter(long kept, long dropped, string[] columns)
+    public static RequestSummary OfFilter((int Kept, int Dropped) rows, (int Kept, int Dropped) persons, string[] columns)
     {
+        var (kept, dropped) = rows;
         var narrow = new RequestFinding(
             Risk.High,
-            $"The analyst's filter keeps {kept:N0} of your rows and leaves out {dropped:N0}. With so few on one side, whether your node "
-                + "takes part tells a fact about those persons.",
+            $"The analyst's filter keeps {kept:N0} of your rows and leaves out {dropped:N0}. With so few persons on one side, whether "
+                + "your node takes part tells a fact about them.",
             "Deny, and ask for a broader filter or for differential privacy."
         );
         var broad = new RequestFinding(
@@ -83,7 +84,7 @@ internal static class RequestRatings
             "A model is trained on a subgroup, without noise. A rare category, or a comparison with other subgroups, can expose a person.",
             "Approve if the purpose explains the filter below, or deny and ask for differential privacy."
         );
-        bool isNarrow = kept < FewRows || dropped is > 0 and < FewRows;
+        bool isNarrow = persons.Kept < FewRows || persons.Dropped is > 0 and < FewRows;
         return new(isNarrow ? narrow : broad, $"{kept:N0} of your {kept + dropped:N0} rows", columns, ModelRecipients);
     }
 

@@ -83,7 +83,10 @@ internal sealed class ProjectHistory : IAsyncDisposable
         for (int row = 0; row < Persons; row++)
         {
             int change = row < table.Touched ? 1 : 0;
-            int age = row == Persons - 1 ? OwnedNode.Oldest : random.Next(20, 96) + change;
+
+            // The rows that change are in every cohort.
+            int youngest = row < 2 ? 40 : 20;
+            int age = row == Persons - 1 ? OwnedNode.Oldest : random.Next(youngest, 96) + change;
             string outcome = $"{random.Next(1, 900) + change},{"ab"[random.Next(2)]},{random.Next(2) == 0}";
             yield return $"{age},{random.Next(1, 900) + change},{outcome},{random.Next(99)}";
         }

@@ -48,6 +48,7 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, training slow, touch, continue, training", "--"),
         ("propose, approve, training, summary slow, touch, continue, undo, resume", "+-+"),
         ("propose, approve, ages, doses three, call three", "+--"),
+        ("propose cohort, approve, training singling, accept, resume", "-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });
