@@ -4,7 +4,6 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
 using DemoFl.V1;
 using DemoFl.Wire;
-using Google.Rpc;
 using Grpc.Core;
 
 namespace DemoFl.Node.Standby;
@@ -314,8 +313,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         return _jobs.CloseAsync(hasEnded);
     }
 
-    private static bool IsNotASite(NodeRefusedException refusal) =>
-        (refusal.InnerException as RpcException)?.GetRpcStatus()?.GetDetail<ErrorInfo>()?.Reason == "NOT_A_SITE";
+    private static bool IsNotASite(NodeRefusedException refusal) => CallFailure.IsNotASite(refusal.InnerException as RpcException);
 
     private bool IsAboutOpenJob(NodeRefusedException refusal) => Offer is null ? !IsNotASite(refusal) : _jobs.DataOf(Offer.Run) is not null;
 

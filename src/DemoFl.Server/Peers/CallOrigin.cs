@@ -74,10 +74,10 @@ internal sealed class CallOrigin(PeerConnection connection, AddressQuota unjoine
     /// <summary>Says why the server ends the call; the first word counts.</summary>
     public void Explain(AuditKind kind, string reason) => Ending ??= (kind, reason);
 
-    /// <summary>Explains a failed join. Nodes find the coordinator by trying the servers, so the others' refusals are expected.</summary>
+    /// <summary>Explains a failed join. Nodes try every server and every job, so the refusals of the others are expected.</summary>
     public void ExplainJoin(RpcException refusal)
     {
-        IsRefusalExpected = Ending is null && CallFailure.HasNoRun(refusal);
+        IsRefusalExpected = Ending is null && (CallFailure.HasNoRun(refusal) || CallFailure.IsNotASite(refusal));
         Explain(AuditKind.JoinRefused, refusal.Status.Detail);
     }
 

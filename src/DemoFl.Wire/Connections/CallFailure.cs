@@ -31,6 +31,9 @@ public static class CallFailure
     /// <summary>Whether the server is there and well, and has no run now.</summary>
     public static bool HasNoRun(RpcException failure) => failure.StatusCode == StatusCode.Unavailable && failure.GetRpcStatus()?.GetDetail<ErrorInfo>() is { Reason: "NOT_COORDINATOR" };
 
+    /// <summary>Whether the server's job is merely for other sites.</summary>
+    internal static bool IsNotASite(RpcException? failure) => failure?.GetRpcStatus()?.GetDetail<ErrorInfo>()?.Reason == "NOT_A_SITE";
+
     /// <summary>Whether the server refused what it will take later, as it is.</summary>
     public static bool SaysWhenToRetry(RpcException failure) => failure.GetRpcStatus()?.GetDetail<RetryInfo>() is not null;
 
