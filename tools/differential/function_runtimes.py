@@ -35,6 +35,7 @@ class trainer:
         return demofl.Update({"w": parameters["w"] + mean * len(list(mark.parent.iterdir()))}, 1, 0, 0, 1)
 '''
 LARGE = 1_200_000
+GATHER_SECONDS = 30
 
 
 def results(sites: RuntimeSites) -> None:
@@ -133,20 +134,21 @@ def queue(sites: RuntimeSites) -> None:
         return str(next(listed for listed in sites.operate("job", "list") if listed["number"] == job.job).get("waiting"))
 
     deadline = f"{IDLE_SECONDS}s"
-    with sites.open_approved(max_calls=2, call_deadline=deadline, party_deadline=deadline) as job, ThreadPoolExecutor() as pool:
-        job.call("power", {"exponent": 1}, returns=0.0)
-        wait_for(lambda: not sites.allocations(), "the idle job to give its allocation back")
-        output("scontrol", "update", "PartitionName=study", "State=DOWN")
-        try:
-            total = pool.submit(job.call, "power", {"exponent": 2}, returns=0.0)
-            wait_for(lambda: "waits in its cluster's queue" in waiting(), "the analyst to read of the queue")
-            overdue = time.monotonic() + 1.5 * IDLE_SECONDS
-            wait_for(lambda: time.monotonic() > overdue or total.done(), "the deadlines to pass")
-            assert not total.done(), total.exception()
-
-        finally:
-            output("scontrol", "update", "PartitionName=study", "State=UP")
-        assert math.isclose(total.result(JOB_SECONDS), sites.total_power(2))
+    deadlines = {"call_deadline": deadline, "party_deadline": deadline, "gather_deadline": f"{GATHER_SECONDS}s"}
+    with sites.open_approved(max_calls=2, **deadlines) as job, ThreadPoolExecutor() as pool:
+        # The gather-deadline counts only until the first call is answered.
+        for exponent, seconds in ((1, GATHER_SECONDS), (2, 1.5 * IDLE_SECONDS)):
+            wait_for(lambda: not sites.allocations(), "the idle job to give its allocation back")
+            output("scontrol", "update", "PartitionName=study", "State=DOWN")
+            try:
+                total = pool.submit(job.call, "power", {"exponent": exponent}, returns=0.0)
+                wait_for(lambda: "waits in its cluster's queue" in waiting(), "the analyst to read of the queue")
+                overdue = time.monotonic() + seconds
+                wait_for(lambda: time.monotonic() > overdue or total.done(), "the deadlines to pass")
+                assert not total.done(), total.exception()
+            finally:
+                output("scontrol", "update", "PartitionName=study", "State=UP")
+            assert math.isclose(total.result(JOB_SECONDS), sites.total_power(exponent))
 
 
 def killed_in_queue(sites: RuntimeSites) -> None:

@@ -126,12 +126,24 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         var roster = CheckMembership($"{own}.key", (Value<DirectoryInfo>(Flags.State) ?? keys).FullName, Value<string>(Flags.Name));
         DataSettings? data = null;
         DataOwner? owner = null;
-        Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
+        try
         {
             data = isNode ? _node.DataOf(_parsed) : _institution.DataOf(_parsed);
-            owner = (isNode ? _node.Owner : _institution.Owner).Read(_parsed, keys, data);
-            return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
-        });
+        }
+        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
+        {
+            Failed("data", e, "correct the keys for the datasets and the runtimes.");
+        }
+
+        if (data is not null)
+        {
+            Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
+            {
+                owner = (isNode ? _node.Owner : _institution.Owner).Read(_parsed, keys, data);
+                return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
+            });
+        }
+
         using var opened = owner;
         CheckPartyDisks(keys, data, isNode);
         foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
@@ -216,11 +228,15 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     {
         foreach (var check in data.InEachRuntime().SelectMany(runtime => new RuntimeDoctor(runtime, owner, cancellation).Checks()))
         {
-            await CheckAsync(RuntimeDoctor.Name, "until then, jobs with code fail in that runtime.", check);
+            await CheckAsync(
+                RuntimeDoctor.Name,
+                "correct that runtime; the manual's page \"Prepare a site to run code\" has the usual causes.",
+                check
+            );
         }
 
-        bool needsNamespaces = data.InEachRuntime().Any(runtime => runtime.Code.NeedsNamespaces);
-        if (needsNamespaces && UnitCheck.Of(Value<string>(Flags.Name)!) is { } unit)
+        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(code => code.NeedsNamespaces || code.Slurm is not null);
+        if (runtimes.ToArray() is [_, ..] confined && UnitCheck.Of(Value<string>(Flags.Name)!, confined) is { } unit)
         {
             _findings.Add(unit);
         }

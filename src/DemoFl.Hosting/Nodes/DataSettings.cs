@@ -113,7 +113,13 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
         var located = own.OfType<string>().Select(Tables.HomePath.Locate);
-        return Code with { Hidden = [.. Code.Hidden, .. located], State = owner.State };
+
+        // An allocation has another working directory.
+        return Code with
+        {
+            Hidden = [.. Code.Hidden.Concat(located).Select(path => Path.GetFullPath(path))],
+            State = owner.State,
+        };
     }
 
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>

@@ -172,7 +172,7 @@ internal sealed partial record NodeHost(
 
         try
         {
-            await JobCode.CodeRuntimes.RemoveLeftoversAsync([Data.Code, .. Data.Runtimes]);
+            using var claim = await JobCode.RuntimeClaim.TakeAsync([Data.Code, .. Data.Runtimes], Owner.State);
             JobCode.CodeScratch.RemoveLeftovers(Owner.State);
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var shared = new SharedByParties(connections, group, incarnation, datasets)

@@ -19,6 +19,9 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
     private Task _idle = idle;
     private Computation? _current;
 
+    /// <summary>The last computation that outlasts rounds, until it has succeeded or a round has received its fault.</summary>
+    private Computation? _unheard;
+
     /// <summary>
     /// Whether a computation goes on without a round. A site that waits for a scheduler is in no round, and two such sites would otherwise
     /// abandon their work in turns.
@@ -36,6 +39,11 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
         try
         {
             return await computation.Result.WaitAsync(round);
+        }
+        catch (CallFaultException)
+        {
+            Interlocked.CompareExchange(ref _unheard, null, computation);
+            throw;
         }
         finally
         {
@@ -56,11 +64,19 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
     {
         using var scope = _gate.EnterScope();
         round.ThrowIfCancellationRequested();
+        if (_unheard is { Result.Exception.InnerException: CallFaultException } failed && failed.Call == call)
+        {
+            // The call has been charged, and computing it again would charge it twice.
+            failed.Rounds++;
+            return failed;
+        }
+
         if (_current is not { Result.IsCompleted: false, Stop.IsCancellationRequested: false } || _current.Call != call)
         {
             var earlier = AbandonAsync();
             var stop = new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock);
             _current = new Computation(call, Task.Run(() => RunAsync(earlier, compute, stop.Token), CancellationToken.None), stop);
+            _unheard = OutlastsRounds ? _current : null;
             _idle = ForgetAsync(_current);
         }
 
@@ -91,6 +107,10 @@ internal sealed class RunningCall(Task idle, TimeProvider clock)
         await ((Task)computation.Result).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         using var scope = _gate.EnterScope();
         _current = ReferenceEquals(_current, computation) ? null : _current;
+        if (computation.Result.IsCompletedSuccessfully)
+        {
+            Interlocked.CompareExchange(ref _unheard, null, computation);
+        }
     }
 
     private sealed record Computation(Hash256 Call, Task<CallValue> Result, CancellationTokenSource Stop)

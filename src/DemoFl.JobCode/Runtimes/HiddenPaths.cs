@@ -24,6 +24,7 @@ internal sealed class HiddenPaths
     private const int MaxMounts = 2000;
 
     private readonly HashSet<string> _hidden;
+    private readonly string[] _searched;
     private int _mounts;
 
     /// <param name="hidden">The paths that the node knows.</param>
@@ -31,13 +32,16 @@ internal sealed class HiddenPaths
     public HiddenPaths(IEnumerable<string> hidden, IEnumerable<string> searched)
     {
         _hidden = [.. hidden.Select(Links.RealPath)];
-        foreach (string path in searched)
+        string[] paths = [.. searched];
+        _searched = Array.ConvertAll(paths, Links.RealPath);
+        foreach (string path in paths)
         {
             HideSecretsIn(path);
         }
     }
 
-    public IEnumerable<string> Files => _hidden.Where(File.Exists);
+    /// <summary>The hidden files, and from each hidden folder one file that the owner does not show.</summary>
+    public IEnumerable<string> Files => _hidden.Select(path => File.Exists(path) ? path : FileIn(path)).OfType<string>();
 
     public static bool IsInside(string path, string folder) => path.StartsWith($"{folder}/", StringComparison.Ordinal);
 
@@ -75,6 +79,13 @@ internal sealed class HiddenPaths
         }
 
         return mounts;
+    }
+
+    private string? FileIn(string folder)
+    {
+        var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+        var files = Directory.Exists(folder) ? Directory.EnumerateFiles(folder, "*", options) : [];
+        return files.FirstOrDefault(file => !Array.Exists(_searched, shown => IsInside($"{file}/", shown)));
     }
 
     /// <summary>Hides the keys and disclosure logs that any node has left in a folder, or beside a file.</summary>

@@ -8,7 +8,8 @@ namespace DemoFl.JobCode;
 /// </summary>
 /// <param name="limits">The limits.</param>
 /// <param name="folders">The node's folders that the code can write to.</param>
-internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folders)
+/// <param name="temporary">The one of them that holds its temporary files; null if a file system bounds those.</param>
+internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -27,8 +28,8 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
     public static bool SeesProcesses => File.Exists("/proc/thread-self/children");
 
     /// <summary>Null if there is no limit.</summary>
-    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders) =>
-        limits == new CodeLimits() ? null : new(limits, folders);
+    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null) =>
+        limits == new CodeLimits() ? null : new(limits, folders, temporary);
 
     /// <summary>The limit that the code exceeds now, in words; or null.</summary>
     public string? Breach(int root)
@@ -46,9 +47,19 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
         }
 
         _looks++;
-        if (limits.Scratch is { } scratch && _looks % LooksPerFolderLook == 0 && folders.Sum(BytesIn) > scratch)
+        if (_looks % LooksPerFolderLook != 0)
+        {
+            return null;
+        }
+
+        if (limits.Scratch is { } scratch && folders.Sum(BytesIn) > scratch)
         {
             return $"the code has exceeded its runtime's limit of {Bytes.Show(scratch)} of scratch space";
+        }
+
+        if (limits.Temporary is { } size && temporary is not null && BytesIn(temporary) > size)
+        {
+            return $"the code's temporary files have exceeded its runtime's limit of {Bytes.Show(size)} of memory";
         }
 
         return null;

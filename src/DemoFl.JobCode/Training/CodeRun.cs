@@ -37,6 +37,9 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     private volatile CodeProcess? _process;
     private volatile Failure? _failure;
 
+    /// <summary>The last process that was ended for being idle.</summary>
+    private volatile CodeProcess? _released;
+
     /// <param name="offer">The first announcement.</param>
     /// <param name="terms">The code and its places.</param>
     /// <param name="site">Starts the code. The run disposes of it.</param>
@@ -214,6 +217,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         await using var notes = TimeProvider.System.CreateTimer(_ => NoteResult(), null, Pause, Pause);
         try
         {
+            WarnOfLostVariables();
             _process = null;
             if (!Offer.Terms.HasWeights)
             {
@@ -246,6 +250,19 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         }
     }
 
+    /// <summary>After a failure, the owner has heard of that instead.</summary>
+    private void WarnOfLostVariables()
+    {
+        bool wasTakenAway = _process is not null && (_process == _released || _process is { Exit.IsCompleted: true, IsInterrupted: true });
+        if (wasTakenAway && Offer.Terms.HasWeights && Trainer.LastModel is not null)
+        {
+            string text =
+                "the job's code is started again, because it was idle or its runtime has ended it. Apart from local tensors, all that it "
+                + "has made outside its loop starts afresh, such as an optimiser or a privacy accountant";
+            DiagnosticSink.Report(TrainerCodes.ScriptRestarted.Of($"{Offer.Run}", text).Within(Terms.Node));
+        }
+    }
+
     private async Task RequireListeningAsync(CodeProcess process, CancellationToken halt)
     {
         using var use = Use();
@@ -263,6 +280,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             return false;
         }
 
+        _released = process;
         _ = process.DisposeAsync().AsTask();
         return true;
     }

@@ -194,8 +194,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         // The machine starts its timers at its first input, which after a restart is the first node.
         bool hasFixedParties = run.WaitsForParties && wait.Lack is CoordinatorEvent.WaitingForParties;
         string untimed = hasFixedParties && run.Contacts.IsEmpty ? "party-deadline counts once a node has joined" : NoDeadline;
+        bool isQueued = Array.Exists(account.Sites, site => site.Cause == JobWait.Queued);
+        record.NoteQueues(isQueued, clock.GetUtcNow());
         account = account with { GatherDeadline = GatherDeadline(run), WithoutDeadline = isBlocked ? untimed : null };
-        if (Array.Exists(account.Sites, site => site.Cause == JobWait.Queued))
+        if (isQueued)
         {
             account = account with { GatherDeadline = null, WithoutDeadline = "no deadline counts meanwhile" };
         }
@@ -283,7 +285,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool buildsOnRounds = job.Definition.Task.HasModel || entry.IsDriven;
         bool isWorthKeeping = buildsOnRounds && run.Rounds.Committed > 0;
         var began = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs));
-        return isWorthKeeping ? null : began + Patience;
+        return isWorthKeeping ? null : new[] { began, record.QueuesLeft }.Max() + Patience;
     }
 
     /// <summary>Whether the job lacks leaders while a node without data is about to join.</summary>

@@ -10,6 +10,7 @@ namespace DemoFl.Relay.Jobs;
 internal sealed class QueuedJob(JobEntry entry)
 {
     private readonly long _resumed = entry.ResumedUnixMs;
+    private bool _wasQueued;
 
     public uint Number { get; } = entry.Number;
 
@@ -39,6 +40,16 @@ internal sealed class QueuedJob(JobEntry entry)
 
     /// <summary>The consecutive aborts that had counted when the last turn ended. The next run counts on from them.</summary>
     public int Aborts { get; set; }
+
+    /// <summary>The time at which its sites were last found to have left their clusters' queues. The gather-deadline counts from it.</summary>
+    public DateTimeOffset QueuesLeft { get; private set; }
+
+    /// <summary>Notes whether a site waits in its cluster's queue. The job may have had no turn since the last look.</summary>
+    public void NoteQueues(bool isQueued, DateTimeOffset now)
+    {
+        QueuesLeft = _wasQueued ? now : QueuesLeft;
+        _wasQueued = isQueued;
+    }
 
     /// <summary>Whether the entry is this job's, and the job has not ended and been resumed since.</summary>
     public bool IsOf(JobEntry job) => job.Number == Number && job.ResumedUnixMs == _resumed;

@@ -41,6 +41,8 @@ internal static class CasesOfCode
             [.. Submit(f, CodeWith(f, "train.py")), "--code-env", "DEMOFL_DATA=other"],
         ["{option} and runtimes.default both describe the default runtime. Leave one of them out."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f.Path}", "--code-python=python3", "--runtimes=default.python=python3"],
+        ["{option} is for the default runtime, which has no interpreter. Set it in each named runtime instead."] = f =>
+            [.. NodeLine(f), $"--dataset=a=code:{f.Path}", "--code-env=LEVEL=2", "--runtimes=a.python=python3"],
         ["--runtimes applies to a job's code, and needs a table or data given as code:PATH. Leave it out."] = f =>
             [.. NodeLine(f), "--runtimes=a.python=python3"],
         ["--runtimes is not NAME.KEY=VALUE. A runtime's name has {rule}."] = f => [.. NodeLine(f), "--runtimes=python3"],

@@ -39,6 +39,13 @@ internal sealed class RuntimeOptions
             throw new CliException($"{shorthand} and runtimes.default both describe the default runtime. Leave one of them out.");
         }
 
+        if (shorthand is not null && data.Code is { Python: null, Rscript: null })
+        {
+            throw new CliException(
+                $"{shorthand} is for the default runtime, which has no interpreter. Set it in each named runtime instead."
+            );
+        }
+
         data = data with { Code = listedDefault ?? data.Code, Runtimes = runtimes.FindAll(runtime => runtime.Name is not "") };
         return data.TakesCode
             ? data

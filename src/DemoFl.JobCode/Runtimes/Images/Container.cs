@@ -103,7 +103,7 @@ internal sealed class Container : ICodeRuntime
         var limits = _settings.Image!.Engine == ImageEngine.Apptainer ? _settings.Limits : new() { Scratch = _settings.Limits.Scratch };
         var guard = new CodeGuard
         {
-            Watch = LimitWatch.For(limits, [.. _shared, work]),
+            Watch = LimitWatch.For(limits, [.. _shared, work], temporary: work),
             MayBeInterrupted = true,
             Ended = CleanUp,
         };

@@ -173,6 +173,24 @@ public sealed class CallAccountTests : FolderTests
     }
 
     [Fact]
+    public async Task Computation_FailsWhileItsSiteQueues_TheNextRoundGetsThatFaultOnce()
+    {
+        var running = new RunningCall(Task.CompletedTask, new FakeTimeProvider()) { OutlastsRounds = true };
+        var result = new TaskCompletionSource<CallValue>();
+        using var round = new CancellationTokenSource();
+        var left = running.AwaitAsync(First.Hash, _ => result.Task, round.Token);
+        await round.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
+        result.SetException(new CallFaultException(CallFault.TooManyRows, "it has failed"));
+        await Nodes.StandingFederation.PollAsync(() => !running.IsBusy);
+
+        await Assert.ThrowsAsync<CallFaultException>(Repeat);
+        Assert.Equal(3, NumberIn(await Repeat()));
+
+        Task<CallValue> Repeat() => running.AwaitAsync(First.Hash, _ => Task.FromResult<CallValue>(Number(3)), default);
+    }
+
+    [Fact]
     public async Task Computation_WhoseRoundEnds_ServesTheNextRoundUntilAnotherCallOrAMinute()
     {
         var clock = new FakeTimeProvider();
