@@ -210,8 +210,9 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
             Port = 0,
         };
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
-        var strict = policy with { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
-        _running.AddRange(Sites.Select(name => Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), strict))));
+        var levels = policy.Levels ?? new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict };
+        var owners = policy with { Levels = levels };
+        _running.AddRange(Sites.Select(name => Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), owners))));
     }
 
     private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy)
