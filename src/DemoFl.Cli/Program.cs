@@ -5,9 +5,16 @@ using DemoFl.JobCode;
 RedirectedOutput.UseUtf8();
 EmbeddedLibrary.Offer();
 CommandContext.Current = new CommandContext { OwnsProcess = true };
-if (args is [SlurmRelay.Word or SlurmAgent.Word, var path])
+switch (args)
 {
-    return await (args[0] == SlurmRelay.Word ? SlurmRelay.RunAsync(path) : SlurmAgent.RunAsync(path));
+    case [RemoteRelay.Word, var launch]:
+        return await RemoteRelay.RunAsync(launch);
+    case [SlurmAgent.Word, var folder]:
+        return await SlurmAgent.RunAsync(folder);
+    case [PodAgent.CopyWord, var copy]:
+        return PodAgent.CopyProgram(copy);
+    case [PodAgent.Word, var relay]:
+        return await PodAgent.RunAsync(relay);
 }
 
 using var hangup = new Hangup();

@@ -64,15 +64,17 @@ public sealed class ArchitecturePageTests
             @"(?<![\w.])Console\.(In|Out|Error|Write\w*|Read\w*|Is\w+)\b|Environment\.(GetEnvironmentVariable|CurrentDirectory)"
             + @"|new ProcessStartInfo";
 
-        // Slurm's agent and relay always have processes of their own.
+        // A scheduler's agents and their relay always have processes of their own.
         string[] processWide =
         [
             "CommandContext.cs",
             "MappedMemory.cs",
             "OtlpExport.cs",
+            "PodAgent.cs",
             "RedirectedOutput.cs",
+            "RemoteAgent.cs",
+            "RemoteRelay.cs",
             "SlurmAgent.cs",
-            "SlurmRelay.cs",
             "StartInfo.cs",
         ];
         Assert.Equal(processWide, FilesWith(OfProcess).Select(Path.GetFileName).Order());

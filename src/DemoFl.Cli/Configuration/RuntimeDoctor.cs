@@ -39,7 +39,7 @@ internal sealed class RuntimeDoctor(DataSettings data, DataOwner owner, Cancella
         var settings = data.CodeFor(owner, path, showsData) with { State = null };
         string runtime = settings.Name is "" ? "" : $"runtime {settings.Name}: ";
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(settings.Slurm is null ? Timeout.InfiniteTimeSpan : QueuePatience);
+        limit.CancelAfter(settings.Scheduler is null ? Timeout.InfiniteTimeSpan : QueuePatience);
         try
         {
             await TrialFunction.RunAsync(settings, isR, showsData ? path : null, limit.Token);

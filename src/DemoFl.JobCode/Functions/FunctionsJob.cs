@@ -52,7 +52,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                 Output = job.Rehearsal,
                 Starting = Permit.BeforeStart,
             };
-            _idle = job.Settings.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
+            _idle = job.Settings.Scheduler is { } scheduler ? new IdleWatch(scheduler.Idle, Release, TimeProvider.System) : null;
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
     public Func<bool>? IsQueued => HasScheduler ? () => _process!.IsQueued : null;
 
-    private bool HasScheduler => _job is { Code: not null, Settings.Slurm: not null };
+    private bool HasScheduler => _job is { Code: not null, Settings.Scheduler: not null };
 
     private FunctionsRequest Request => _job.Request;
 

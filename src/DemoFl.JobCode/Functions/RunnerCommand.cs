@@ -50,7 +50,8 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
 
     private async Task<(ICodeRuntime, CodeCommand)> ForPythonAsync(CodeArchive code, CancellationToken cancellation)
     {
-        var python = await PythonInstallation.ForFunctionsAsync(settings, code.Requirements, UsedPackages.In(code, HasTable), cancellation);
+        var packages = PackageCheck.PackagesAtStart(settings, code, HasTable);
+        var python = await PythonInstallation.ForFunctionsAsync(settings, packages, UsedPackages.In(code, HasTable), cancellation);
         Versions = new SiteVersions(python.Versions ?? []);
         var runtime = await OpenRuntimeAsync(python.Folders, python.Links(), cancellation);
         var command = new CodeCommand(python.Executable, ["-m", "demofl._site_functions"]) { Variables = python.Variables() };

@@ -5,6 +5,8 @@ namespace DemoFl.JobCode;
 /// <summary>Opens the runtime that the owner's settings name.</summary>
 internal static class CodeRuntimes
 {
+    private const long InspectionBytes = 512 << 20;
+
     /// <summary>Tries the runtime with a program that has no job's code, so that a fault of the one is not taken for the other's.</summary>
     /// <param name="settings">The owner's settings, with the paths to hide.</param>
     /// <param name="needs">The interpreter and the data.</param>
@@ -12,9 +14,9 @@ internal static class CodeRuntimes
     /// <exception cref="CodeException">The runtime cannot start, or cannot hide a secret.</exception>
     public static async Task<ICodeRuntime> OpenAsync(CodeSettings settings, RuntimeNeeds needs, CancellationToken cancellation)
     {
-        if (settings.Slurm is not null)
+        if (settings.Scheduler is not null)
         {
-            return new SlurmRuntime(settings, needs);
+            return new RemoteRuntime(settings, needs);
         }
 
         string? shownData = needs.HidesData ? null : needs.Data;
@@ -76,6 +78,17 @@ internal static class CodeRuntimes
             return new Unconfined(data: null, settings with { Limits = new() });
         }
 
+        if (settings.Kubernetes is { } pod)
+        {
+            // A pod that asks for little does not wait for a GPU.
+            var small = settings with
+            {
+                Kubernetes = pod with { Gpus = null, Cpus = null },
+                Limits = new() { Memory = InspectionBytes },
+            };
+            return new RemoteRuntime(small, new RuntimeNeeds([], Data: null, Scratch: "", TrialProgram: ""));
+        }
+
         await image.VerifyAsync(cancellation);
         return new Container(settings, new HiddenPaths(settings.Hidden, settings.Folders));
     }
@@ -88,7 +101,13 @@ internal static class CodeRuntimes
             await runtime.Slurm!.RemoveLeftoversAsync(runtime.Label);
         }
 
-        foreach (var runtime in runtimes.Where(runtime => runtime.Image is not null).DistinctBy(runtime => runtime.Image!.Engine))
+        if (runtimes.FirstOrDefault(runtime => runtime.Kubernetes is not null) is { } ofPods)
+        {
+            await ofPods.Kubernetes!.RemoveLeftoversAsync(ofPods.Label);
+        }
+
+        var ofEngines = runtimes.Where(runtime => runtime is { Image: not null, Kubernetes: null });
+        foreach (var runtime in ofEngines.DistinctBy(runtime => runtime.Image!.Engine))
         {
             await new EngineCommand(runtime).RemoveLeftoversAsync();
         }
@@ -115,10 +134,11 @@ internal static class CodeRuntimes
         return container;
     }
 
-    private static void ReportUnwatched(CodeSettings settings)
+    /// <summary>Warns of the limits that a <see cref="LimitWatch"/> would have to enforce here, and cannot.</summary>
+    public static void ReportUnwatched(CodeSettings settings)
     {
         const string Cause = "its kernel does not list the children of a process";
-        if (LimitWatch.SeesProcesses || settings.Image is { Engine: not ImageEngine.Apptainer })
+        if (LimitWatch.SeesProcesses || settings.Image is { Engine: ImageEngine.Podman or ImageEngine.Docker })
         {
             return;
         }

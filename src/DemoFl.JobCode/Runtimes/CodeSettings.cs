@@ -33,7 +33,7 @@ internal sealed record CodeSettings
     public bool NeedsNamespaces =>
         this switch
         {
-            { Image: { } image } => image.Engine != ImageEngine.Docker,
+            { Image: { } image } => image.Engine is ImageEngine.Podman or ImageEngine.Apptainer,
             _ => Sandbox != SandboxKind.None && Slurm is null,
         };
 
@@ -64,6 +64,13 @@ internal sealed record CodeSettings
     /// <summary>The allocation in which the sandbox or the image starts; null for this machine.</summary>
     public SlurmSettings? Slurm { get; init; }
 
+    /// <summary>The pod that runs the image, if its engine is Kubernetes; or null.</summary>
+    public KubernetesSettings? Kubernetes { get; init; }
+
+    /// <summary>Null if the code runs on this machine.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public IScheduler? Scheduler => (IScheduler?)Slurm ?? Kubernetes;
+
     /// <summary>Marks what this node starts outside its own processes, so that its next start can find any leftovers.</summary>
     public string Label { get; init; } = "";
 
@@ -71,7 +78,13 @@ internal sealed record CodeSettings
     public string PathOf(string interpreter) => Image is null ? CodeProcess.Find(interpreter) : interpreter;
 
     /// <summary>Completes the remedy for an interpreter that does not start.</summary>
-    public string Installed => Image is null ? "there" : $"in the image, which {Image.Program} must have";
+    public string Installed =>
+        this switch
+        {
+            { Image: null } => "there",
+            { Kubernetes: not null } => "in the image",
+            _ => $"in the image, which {Image.Program} must have",
+        };
 
     public CodeLimits Limits { get; init; } = new();
 

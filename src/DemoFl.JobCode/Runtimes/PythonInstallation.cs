@@ -58,17 +58,14 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         var command = new CodeCommand(settings.PathOf(python), ["-m", "demofl._installation", .. options, .. packages]);
         command.Variables[UsedPackages.Variable] = string.Join(' ', used);
         var place = await CodeRuntimes.ForInspectionAsync(settings with { Variables = new Dictionary<string, string>() }, cancellation);
-        await using var process = place.Start(command);
-        if (
-            await process.Exit.WaitAsync(cancellation) != 0
-            || Array.FindLast(process.Lines, line => line is ['{', .., '}']) is not { } json
-        )
+        var output = await Inspection.RunAsync(settings, place, command, cancellation);
+        if (!output.HasSucceeded || Array.FindLast(output.Lines, line => line is ['{', .., '}']) is not { } json)
         {
             string setting = settings.Setting("python", "--code-python");
             string remedy = $"install this release's package demofl {settings.Installed}, or set {setting}";
             throw new CodeException(
                 "its Python cannot run a job's code",
-                $"{python} cannot run a job's code ({process.LastLine}); {remedy}"
+                $"{python} cannot run a job's code ({output.LastLine}); {remedy}"
             );
         }
 

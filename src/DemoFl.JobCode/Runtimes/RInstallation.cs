@@ -52,16 +52,15 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         await File.WriteAllTextAsync(script, Script + "\n", cancellation);
         var wanted = packages.SelectMany(package => $"{package}>=0".Split(">=", StringSplitOptions.TrimEntries).Take(2));
         var place = await CodeRuntimes.ForInspectionAsync(settings, cancellation);
-        List<string> lines = [];
-        var command = new CodeCommand(executable, ["--vanilla", place.Show(script, "/job/installation.R"), .. wanted]) { OnLine = Keep };
+        var command = new CodeCommand(executable, ["--vanilla", place.Show(script, "/job/installation.R"), .. wanted]);
         command.Variables[UsedPackages.Variable] = string.Join(' ', used);
-        await using var process = place.Start(command);
-        if (await process.Exit.WaitAsync(cancellation) != 0 || ValuesOf("home") is not [var home])
+        var output = await Inspection.RunAsync(settings, place, command, cancellation);
+        if (!output.HasSucceeded || ValuesOf("home") is not [var home])
         {
             string setting = settings.Setting("rscript", "--code-rscript");
             throw new CodeException(
                 CannotRun,
-                $"{settings.Rscript} cannot run a job's code ({process.LastLine}); install R, or set {setting} to its Rscript"
+                $"{settings.Rscript} cannot run a job's code ({output.LastLine}); install R, or set {setting} to its Rscript"
             );
         }
 
@@ -76,18 +75,10 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         var versions = SiteVersions.Parse(string.Join(',', ValuesOf("version")));
         return new RInstallation(real, Array.FindAll(folders, Path.Exists), ValuesOf("library"), versions);
 
-        void Keep(string line)
-        {
-            lock (lines)
-            {
-                lines.Add(line);
-            }
-        }
-
         string[] ValuesOf(string key)
         {
             string prefix = $"{key} ";
-            var matching = lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal));
+            var matching = output.Lines.Where(line => line.StartsWith(prefix, StringComparison.Ordinal));
             return [.. matching.Select(line => line[prefix.Length..])];
         }
     }

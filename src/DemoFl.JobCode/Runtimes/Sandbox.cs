@@ -19,7 +19,7 @@ internal sealed class Sandbox : ICodeRuntime
 
     private const string GeneralRemedy =
         $"install bubblewrap and allow it user namespaces, {UnitRemedy}; "
-        + "in a restricted pod, install the code as a trainer, or set sandbox to none";
+        + "in a restricted pod, use a runtime with engine: kubernetes, install the code as a trainer, or set sandbox to none";
 
     public const string Told = "its sandbox for a job's code cannot start";
     private const string Home = "/run/home";

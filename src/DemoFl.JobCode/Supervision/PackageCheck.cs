@@ -23,6 +23,13 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
     /// <summary>The outcome of the last check, until it has been reported. The next look at the job then checks again.</summary>
     private CodeException? _failure;
 
+    /// <summary>
+    /// The Python packages to look for when the code starts. In pods, they are those of this check, whose answer is remembered. A start
+    /// then waits for no pod but the code's own.
+    /// </summary>
+    public static IReadOnlyList<string> PackagesAtStart(CodeSettings settings, CodeArchive code, bool hasTable) =>
+        settings.Kubernetes is null ? code.Requirements : PythonPackages(code, hasTable);
+
     /// <summary>Returns if the runtime has all packages.</summary>
     /// <exception cref="UnreadTableException">The check must run first.</exception>
     /// <exception cref="NodeRefusedException">It has failed.</exception>
@@ -39,6 +46,9 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
             throw new UnreadTableException(null, offer.Terms) { Work = stop => RunAsync(stop).GetAwaiter().GetResult() };
         }
     }
+
+    private static string[] PythonPackages(CodeArchive code, bool hasTable) =>
+        hasTable ? [.. code.Requirements.Union(["pandas"])] : [.. code.Requirements];
 
     private async Task RunAsync(CancellationToken stop)
     {
@@ -61,16 +71,17 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
 
     private async Task CheckAsync(CancellationToken cancellation)
     {
+        string[] used = settings.Kubernetes is not null && code.HasFunctions ? UsedPackages.In(code, hasTable) : [];
         if (code.Entry == CodeArchive.RFunctions)
         {
-            await RInstallation.RequireAsync(settings, code.Requirements, used: [], cancellation);
+            await RInstallation.RequireAsync(settings, code.Requirements, used, cancellation);
             return;
         }
 
-        string[] packages = hasTable ? [.. code.Requirements.Union(["pandas"])] : [.. code.Requirements];
+        string[] packages = PythonPackages(code, hasTable);
         await (
             code.HasFunctions
-                ? PythonInstallation.ForFunctionsAsync(settings, packages, used: [], cancellation)
+                ? PythonInstallation.ForFunctionsAsync(settings, packages, used, cancellation)
                 : PythonInstallation.RequireAsync(settings, packages, cancellation)
         );
     }

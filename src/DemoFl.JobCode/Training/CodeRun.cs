@@ -53,7 +53,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     )
     {
         _site = site;
-        _idle = site.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
+        _idle = site.Scheduler is { } scheduler ? new IdleWatch(scheduler.Idle, Release, TimeProvider.System) : null;
         Offer = offer;
         Terms = terms;
         Permit = permitOf(this);
@@ -76,7 +76,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     public bool IsRunning => !_running.IsCompleted;
 
-    public Func<bool>? IsQueued => _site.Slurm is null ? null : () => _site.IsQueued;
+    public Func<bool>? IsQueued => _site.Scheduler is null ? null : () => _site.IsQueued;
 
     private CodeJobFolder Folder => Terms.Folder;
 

@@ -56,8 +56,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>In a rehearsed evaluation: the state folders of earlier runs, by the hashes of their final models.</summary>
     public Dictionary<string, string> StatesOfModels { get; init; } = [];
 
-    /// <inheritdoc cref="CodeSettings.Slurm"/>
-    public SlurmSettings? Slurm => settings.Slurm;
+    /// <inheritdoc cref="CodeSettings.Scheduler"/>
+    public IScheduler? Scheduler => settings.Scheduler;
 
     /// <inheritdoc cref="ICodeRuntime.IsQueued"/>
     public bool IsQueued => _runtime is { IsQueued: true };
@@ -66,7 +66,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     /// <summary>Whether the sandbox keeps this machine's GPUs from the code.</summary>
     public bool HidesGpus =>
-        settings is { Sandbox: not SandboxKind.None, Slurm: null } && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
+        settings is { Sandbox: not SandboxKind.None, Scheduler: null } && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
 
     public PackageCheck PackagesOf(CodeArchive code) => new(settings, code, hasTable: Table is not null);
 
@@ -92,7 +92,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
             throw new CodeException(Reason, Reason);
         }
 
-        var python = await PythonInstallation.RequireAsync(settings, code.Requirements, cancellation);
+        var packages = PackageCheck.PackagesAtStart(settings, code, hasTable: Table is not null);
+        var python = await PythonInstallation.RequireAsync(settings, packages, cancellation);
         var runtime = await OpenRuntimeAsync(python, cancellation);
         ReportDevices(await ProbeDevicesAsync(runtime, python, cancellation));
         string files = Renew(Path.Combine(folder, "code"));
@@ -228,7 +229,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
             Links = python.Links(),
         };
         var runtime = await CodeRuntimes.OpenAsync(settings, needs, cancellation);
-        bool needsWindows = runtime.IsConfined && Slurm is null && Rehearsal is null && !Directory.Exists(WindowFolder);
+        bool needsWindows = runtime.IsConfined && Scheduler is null && Rehearsal is null && !Directory.Exists(WindowFolder);
         if (OperatingSystem.IsLinux() && needsWindows && Directory.Exists(SharedMemory))
         {
             const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -240,7 +241,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
 
     private async Task<SandboxDevices?> ProbeDevicesAsync(ICodeRuntime runtime, PythonInstallation python, CancellationToken cancellation)
     {
-        if (!runtime.IsConfined || settings.Devices is [] || Slurm is not null)
+        if (!runtime.IsConfined || settings.Devices is [] || Scheduler is not null)
         {
             return null;
         }

@@ -12,7 +12,8 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
 
     private const string KnownKeys =
         "python, rscript, launcher, env, sandbox, folders, devices, memory, processes, scratch, image, engine, "
-        + "slurm.folder, slurm.partition, slurm.account, slurm.gres, slurm.cpus, slurm.time, slurm.idle";
+        + "slurm.folder, slurm.partition, slurm.account, slurm.gres, slurm.cpus, slurm.time, slurm.idle, "
+        + "kubernetes.gpus, kubernetes.cpus, kubernetes.node-selector, kubernetes.runtime-class, kubernetes.idle";
 
     private readonly ILookup<string, string> _values = entries.ToLookup(entry => entry.Key, entry => entry.Value);
 
@@ -30,6 +31,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             IsListed = true,
             Image = Image(),
             Slurm = Slurm(),
+            Kubernetes = Kubernetes(),
             Python = Text("python"),
             Rscript = Text("rscript"),
             Launcher = Text("launcher") ?? "",
@@ -72,6 +74,11 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             throw Error("engine", "would start its containers outside Slurm's allocation. Use apptainer");
         }
 
+        if (settings is { Kubernetes: not null, Devices: not [] })
+        {
+            throw Error("devices", "names devices of this machine, which a pod does not get. Set kubernetes.gpus instead");
+        }
+
         if (settings.Python is null)
         {
             RefuseAny(["launcher"], "python");
@@ -87,25 +94,69 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
     {
         if (Text("image") is not { } text)
         {
-            RefuseAny(["engine"], "an image");
+            RefuseAny(["engine", .. KeysUnder("kubernetes")], "an image");
             return null;
         }
 
-        var engine = Choice<ImageEngine>("engine") ?? throw Error("engine", "is missing. Set it to podman, docker or apptainer");
+        var engine = Engine() ?? throw Error("engine", "is missing. Set it to podman, docker, apptainer or kubernetes");
         var pinned = PinnedImage().Match(text);
         string image = pinned.Groups["name"].Value;
-        if (!pinned.Success || (engine == ImageEngine.Apptainer && image is ""))
+        if (!pinned.Success || (engine is ImageEngine.Apptainer or ImageEngine.Kubernetes && image is ""))
         {
-            string source = engine == ImageEngine.Apptainer ? "sha256sum" : $"{Text("engine")} images --digests";
+            string lister = engine == ImageEngine.Podman ? "podman" : "docker";
+            string source = engine == ImageEngine.Apptainer ? "sha256sum" : $"{lister} images --digests";
             throw Error("image", $"is not pinned by its digest. Append @sha256:DIGEST, which `{source}` shows");
         }
 
         return new CodeImage(engine, engine == ImageEngine.Apptainer ? Path.GetFullPath(image) : image, pinned.Groups["digest"].Value);
     }
 
+    private ImageEngine? Engine()
+    {
+        var engine = Choice<ImageEngine>("engine");
+        if (KeysUnder("kubernetes") is [])
+        {
+            return engine;
+        }
+
+        return engine is null or ImageEngine.Kubernetes
+            ? ImageEngine.Kubernetes
+            : throw Error("engine", "is set, and Kubernetes runs the image. Leave it out");
+    }
+
+    private KubernetesSettings? Kubernetes()
+    {
+        if (Engine() != ImageEngine.Kubernetes)
+        {
+            return null;
+        }
+
+        const string Selector = "kubernetes.node-selector";
+        Dictionary<string, string> labels = [];
+        foreach (string label in _values[Selector])
+        {
+            if (label.Split('=') is not [not "" and var key, var value] || !labels.TryAdd(key, value))
+            {
+                throw Error(Selector, $"has '{label}'. List each label once, as NAME=VALUE");
+            }
+        }
+
+        return new KubernetesSettings(Hosting.Processes.ChildProcess.Program, NodePod.Current())
+        {
+            Gpus = Count("kubernetes.gpus"),
+            Cpus = Count("kubernetes.cpus"),
+            NodeSelector = labels,
+            RuntimeClass = Text("kubernetes.runtime-class"),
+            Idle = Duration("kubernetes.idle") ?? IScheduler.DefaultIdle,
+        };
+    }
+
+    private string[] KeysUnder(string section) =>
+        [.. _values.Select(key => key.Key).Where(key => key.StartsWith($"{section}.", StringComparison.Ordinal))];
+
     private SlurmSettings? Slurm()
     {
-        if (!_values.Any(key => key.Key.StartsWith("slurm.", StringComparison.Ordinal)))
+        if (KeysUnder("slurm") is [])
         {
             return null;
         }
@@ -118,7 +169,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             Gres = Text("slurm.gres"),
             Cpus = Count("slurm.cpus"),
             Time = Duration("slurm.time"),
-            Idle = Duration("slurm.idle") ?? SlurmSettings.DefaultIdle,
+            Idle = Duration("slurm.idle") ?? IScheduler.DefaultIdle,
         };
     }
 

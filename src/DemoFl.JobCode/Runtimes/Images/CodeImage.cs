@@ -8,6 +8,7 @@ internal enum ImageEngine
     Podman,
     Docker,
     Apptainer,
+    Kubernetes,
 }
 
 /// <summary>An image that the owner has installed. The node downloads none.</summary>
@@ -21,7 +22,7 @@ internal sealed record CodeImage(ImageEngine Engine, string Name, string Sha256)
 
     public string Program => $"{Engine}".ToLowerInvariant();
 
-    /// <summary>The word by which the engine finds exactly this image. Podman and Docker verify the digest themselves.</summary>
+    /// <summary>The word by which the engine finds exactly this image. All but Apptainer verify the digest themselves.</summary>
     public string Reference =>
         (Engine, Name) switch
         {

@@ -1,34 +1,25 @@
-using System.Text;
-
 namespace DemoFl.JobCode;
 
-/// <summary>
-/// Runs a job's code on a compute node, in the sandbox or the image and under the limits that the node itself would use. It has none of
-/// the node's keys, and ends the code when the relay or the allocation ends.
-/// </summary>
-internal sealed class SlurmAgent(SealedChannel channel, SlurmLaunch launch, string own)
+/// <summary>The <see cref="RemoteAgent"/> on a compute node, where it opens the sandbox or the image that the node itself would.</summary>
+internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
 {
     /// <summary>The program's first argument. The second is the allocation's private folder.</summary>
     public const string Word = "--slurm-agent";
 
-    /// <summary>Slurm signals the code as well, which may end first.</summary>
-    private static readonly TimeSpan SignalDelay = TimeSpan.FromSeconds(1);
+    private ICodeRuntime? _runtime;
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
+    public string Own => own;
 
-    private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private FolderMirror[] _mirrors = [];
-
-    private string Socket => Path.Combine(own, CodeSite.SocketName);
+    public int Cpus => launch.Settings.Slurm!.Cpus ?? 1;
 
     public static async Task<int> RunAsync(string folder)
     {
         try
         {
-            var channel = new SealedChannel(Console.In, Console.Out, folder, isRelay: false);
-            var launch = SlurmLaunch.Parse(channel.Receive().Data);
+            var channel = new SlurmLink(Console.In, Console.Out, folder, isRelay: false).Seal();
+            var launch = RemoteLaunch.Parse(channel.Receive().Data);
             using var own = new MemoryFolder();
-            await new SlurmAgent(channel, launch, own.FullName).RunAsync();
+            await new RemoteAgent(channel, launch, new SlurmAgent(launch, own.FullName)).RunAsync();
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -39,62 +30,9 @@ internal sealed class SlurmAgent(SealedChannel channel, SlurmLaunch launch, stri
         return 0;
     }
 
-    private async Task RunAsync()
-    {
-        var signals = BlockingWork.OnSignals(() => _stop.TrySetResult());
-        DiagnosticSink.Current = new DiagnosticSink(Forward);
-        ReceiveCarried();
-        if (await OpenAsync() is not { } runtime)
-        {
-            return;
-        }
+    public string PathOf(int carried) => Path.Combine(own, $"{carried}");
 
-        channel.Send(new Frame(FrameKind.Started));
-        launch.Command.Variables.Remove("OMP_NUM_THREADS", out string? threads);
-        if (threads is not null)
-        {
-            launch.Command.Variables["OMP_NUM_THREADS"] = $"{launch.Settings.Slurm!.Cpus ?? 1}";
-        }
-
-        await using var process = runtime.Start(launch.Command with { OnLine = line => Guarded(() => SendOutput(line)) });
-        BlockingWork.Start(() => Serve(process), Fail);
-        await AnnounceTrainerAsync(process);
-        await Task.WhenAny(process.Exit, _stop.Task);
-        await Task.WhenAny(Task.Delay(SignalDelay), _stop.Task);
-        if (!_stop.Task.IsCompleted && !process.IsInterrupted)
-        {
-            if (process.Breach is { } breach)
-            {
-                channel.Send(new Frame(FrameKind.Output, Text: breach));
-            }
-
-            SendState();
-            channel.Send(new Frame(FrameKind.Exit, await process.Exit));
-        }
-
-        GC.KeepAlive(signals);
-    }
-
-    private string PathOf(int carried) => Path.Combine(own, $"{carried}");
-
-    private void ReceiveCarried()
-    {
-        foreach (var (index, _) in launch.Carried.Index().Where(carried => carried.Item.IsFolder))
-        {
-            Directory.CreateDirectory(PathOf(index));
-        }
-
-        _mirrors = [.. launch.Carried.Select((_, index) => new FolderMirror(channel, index, PathOf(index)))];
-        while (channel.Receive() is { Kind: not FrameKind.Start } frame)
-        {
-            _mirrors[frame.Number].Apply(frame);
-        }
-
-        Array.ForEach(_mirrors, mirror => mirror.AssumeEqual());
-    }
-
-    /// <summary>Null if the runtime cannot start here, of which the relay has been told.</summary>
-    private async Task<ICodeRuntime?> OpenAsync()
+    public async Task OpenAsync()
     {
         string[] granted = (CommandContext.Current.Variable("SLURM_STEP_GPUS") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
         var settings = launch.Settings with
@@ -104,113 +42,14 @@ internal sealed class SlurmAgent(SealedChannel channel, SlurmLaunch launch, stri
             Devices = [.. launch.Settings.Devices, .. granted.Select(number => $"/dev/nvidia{number}")],
             Hidden = [.. launch.Settings.Hidden, launch.Settings.Slurm!.Folder],
         };
-        try
+        var runtime = await CodeRuntimes.OpenAsync(settings, launch.Needs with { Scratch = own }, CancellationToken.None);
+        foreach (var (index, carried) in launch.Carried.Index())
         {
-            var runtime = await CodeRuntimes.OpenAsync(settings, launch.Needs with { Scratch = own }, CancellationToken.None);
-            foreach (var (index, carried) in launch.Carried.Index())
-            {
-                _ = carried.IsWritable ? runtime.Share(PathOf(index), carried.Target) : runtime.Show(PathOf(index), carried.Target);
-            }
+            _ = carried.IsWritable ? runtime.Share(PathOf(index), carried.Target) : runtime.Show(PathOf(index), carried.Target);
+        }
 
-            return runtime;
-        }
-        catch (CodeException failure)
-        {
-            channel.Send(new Frame(FrameKind.Refused, Text: failure.Told) { Data = Encoding.UTF8.GetBytes(failure.Message) });
-            return null;
-        }
+        _runtime = runtime;
     }
 
-    private void Serve(CodeProcess process)
-    {
-        // The state reaches the node before any answer that depends on it.
-        var tunnel = new SocketTunnel(channel, SendState, Fail);
-        while (true)
-        {
-            var frame = channel.Receive();
-            switch (frame.Kind)
-            {
-                case FrameKind.Input:
-                    _ = process.SendLineAsync();
-                    break;
-                case FrameKind.Connect:
-                    tunnel.Connect(frame.Number, Socket);
-                    break;
-                case FrameKind.Transfer or FrameKind.Disconnect:
-                    tunnel.Apply(frame);
-                    break;
-                default:
-                    _mirrors[frame.Number].Apply(frame);
-                    break;
-            }
-        }
-    }
-
-    private async Task AnnounceTrainerAsync(CodeProcess process)
-    {
-        string shown = Path.Combine(PathOf(launch.Exchange), CodeSite.SocketName);
-        while (launch.State >= 0 && !process.Exit.IsCompleted && !_stop.Task.IsCompleted)
-        {
-            if (File.Exists(shown))
-            {
-                // As at the node, the socket is moved out of the code's reach first, and a link is refused.
-                Directory.Move(shown, Socket);
-                channel.Send(new FileInfo(Socket).LinkTarget is null ? new Frame(FrameKind.Listening) : new Frame(FrameKind.Exit, 1));
-                return;
-            }
-
-            await Task.Delay(PollInterval);
-        }
-    }
-
-    private void SendState()
-    {
-        if (launch.State >= 0)
-        {
-            _mirrors[launch.State].SendChanges();
-        }
-    }
-
-    private void SendOutput(string line)
-    {
-        if (line == FunctionsProcess.ReplyLine && launch.State < 0)
-        {
-            _mirrors[launch.Exchange].Send(FunctionsProcess.ReplyName);
-            File.Delete(Path.Combine(PathOf(launch.Exchange), FunctionsProcess.ReplyName));
-            File.Delete(Path.Combine(PathOf(launch.Exchange), FunctionsProcess.RequestName));
-        }
-
-        channel.Send(new Frame(FrameKind.Output, Text: line));
-    }
-
-    private void Forward(Diagnostic diagnostic)
-    {
-        if (diagnostic.Code == NodeCodes.CodeLimitUnenforced.Name)
-        {
-            channel.Send(new Frame(FrameKind.Unenforced, Text: diagnostic.Text));
-        }
-    }
-
-    private void Guarded(Action work)
-    {
-        try
-        {
-            work();
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            Fail(e);
-        }
-    }
-
-    /// <summary>A message could name a file of the code's, and srun's streams are not encrypted.</summary>
-    private void Fail(Exception cause)
-    {
-        if (cause is not EndOfStreamException)
-        {
-            Console.Error.WriteLine($"The agent cannot pass on the code's files ({cause.GetType().Name}).");
-        }
-
-        _stop.TrySetResult();
-    }
+    public CodeProcess Start(CodeCommand command) => _runtime!.Start(command);
 }

@@ -6,13 +6,8 @@ namespace DemoFl.JobCode;
 /// <summary>The allocation in which a runtime's code runs. A null value leaves the choice to the cluster.</summary>
 /// <param name="Folder">A folder that the node and the compute nodes share.</param>
 /// <param name="Program">The words that start this program, here and on the compute nodes.</param>
-internal sealed record SlurmSettings(string Folder, string[] Program)
+internal sealed record SlurmSettings(string Folder, string[] Program) : IScheduler
 {
-    public static readonly TimeSpan DefaultIdle = TimeSpan.FromMinutes(5);
-
-    /// <summary>Room for the agent, and for the values that it passes on.</summary>
-    private const long AgentMebibytes = 256;
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public string? Partition { get; init; }
@@ -25,8 +20,13 @@ internal sealed record SlurmSettings(string Folder, string[] Program)
 
     public TimeSpan? Time { get; init; }
 
-    /// <summary>The time without work after which a job gives its allocation back.</summary>
-    public TimeSpan Idle { get; init; } = DefaultIdle;
+    public TimeSpan Idle { get; init; } = IScheduler.DefaultIdle;
+
+    public string Name => "Slurm";
+
+    public string Remedy => "check the runtime's key slurm, and that the compute nodes have its folder and demofl";
+
+    public IAllocation Allocation(RemoteLaunch launch) => new SlurmAllocation(launch.Settings);
 
     /// <summary>Makes the private folder of one allocation.</summary>
     public string CreateFolder(string label)
@@ -45,7 +45,7 @@ internal sealed record SlurmSettings(string Folder, string[] Program)
             ("gres", Gres),
             ("cpus-per-task", Cpus),
             ("time", Time is { } time ? (long)Math.Ceiling(time.TotalMinutes) : null),
-            ("mem", (memory >> 20) + AgentMebibytes),
+            ("mem", (memory >> 20) + IScheduler.AgentMebibytes),
         ];
         var options = chosen.Where(option => option.Value is not null).Select(option => $"--{option.Option}={option.Value}");
         string[] common = [$"--job-name={NameOf(label)}", "--nodes=1", "--ntasks=1", "--chdir=/", "--export=PATH,HOME,DOTNET_ROOT"];

@@ -13,6 +13,8 @@ namespace DemoFl.Cli.Tests.Code;
 
 public sealed class NamedRuntimeTests : RuntimeFolderTests
 {
+    private const string InPods = $"python: p, engine: kubernetes, image: '{MockCluster.Image}'";
+
     [Fact]
     public void Config_NestedMapsAndLists_BecomeRuntimesWithResolvedPaths()
     {
@@ -38,7 +40,12 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
 
     [Theory]
     [InlineData("runtimes: {Big: {python: p}}", "A runtime's name has")]
-    [InlineData("runtimes: {a: {python: p, kubernetes: {gpus: 1}}}", "runtimes.a.kubernetes.gpus is no key")]
+    [InlineData("runtimes: {a: {python: p, kubernetes: {tpus: 1}}}", "runtimes.a.kubernetes.tpus is no key")]
+    [InlineData("runtimes: {a: {python: p, kubernetes: {gpus: 1}}}", "kubernetes.gpus needs an image")]
+    [InlineData("runtimes: {a: {python: p, image: study, engine: kubernetes}}", "is not pinned by its digest")]
+    [InlineData("runtimes: {a: {python: p, image: study, engine: podman, kubernetes: {gpus: 1}}}", "Kubernetes runs the image")]
+    [InlineData($"runtimes: {{a: {{{InPods}, kubernetes: {{node-selector: [gpu]}}}}}}", "as NAME=VALUE")]
+    [InlineData($"runtimes: {{a: {{{InPods}, devices: /dev/nvidia0}}}}", "Set kubernetes.gpus instead")]
     [InlineData("runtimes: {a: {sandbox: none}}", "runtimes.a.python is missing")]
     [InlineData("runtimes: {a: {python: [p, q]}}", "needs one value")]
     [InlineData("runtimes: {a: {python: p, sandbox: 1}}", "Use one of bubblewrap, none")]

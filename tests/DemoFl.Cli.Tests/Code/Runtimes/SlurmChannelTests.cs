@@ -51,13 +51,13 @@ public sealed class SlurmChannelTests : CodeFolderTests
     private async Task<(SealedChannel Relay, SealedChannel Agent)> ConnectAsync()
     {
         string folder = Directory.CreateDirectory(Folder["shared"]).FullName;
-        SealedChannel.CreateSecret(folder);
+        SlurmLink.CreateSecret(folder);
         var toAgent = new Pipe();
         var toRelay = new Pipe();
         var ends = await Task.WhenAll(Task.Run(() => Open(toRelay, toAgent, true)), Task.Run(() => Open(toAgent, toRelay, false)));
         return (ends[0], ends[1]);
 
         SealedChannel Open(Pipe input, Pipe output, bool isRelay) =>
-            new(new StreamReader(input.Reader.AsStream()), new StreamWriter(output.Writer.AsStream()), folder, isRelay);
+            new SlurmLink(new StreamReader(input.Reader.AsStream()), new StreamWriter(output.Writer.AsStream()), folder, isRelay).Seal();
     }
 }

@@ -1,15 +1,15 @@
 namespace DemoFl.JobCode;
 
 /// <summary>
-/// Runs a job's code in an allocation. To the node, the <see cref="SlurmRelay"/> is the code's process: it has the same lines, files and
-/// socket. The <see cref="SlurmAgent"/> opens the sandbox or the image on the compute node.
+/// Runs a job's code in an allocation. To the node, the <see cref="RemoteRelay"/> is the code's process: it has the same lines, files and
+/// socket. The <see cref="RemoteAgent"/> starts the code on the other machine.
 /// </summary>
-/// <param name="settings">A runtime with Slurm's settings.</param>
+/// <param name="settings">A runtime with a scheduler.</param>
 /// <param name="needs">The interpreter and the data, which the compute nodes have under the same paths.</param>
-internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : ICodeRuntime
+internal sealed class RemoteRuntime(CodeSettings settings, RuntimeNeeds needs) : ICodeRuntime
 {
     /// <summary>The relay's own lines. They count only until the first one, since all later lines may be the code's.</summary>
-    public const string StartedLine = "Slurm has started the code";
+    public const string StartedLine = "The scheduler has started the code";
     public const string RefusedPrefix = "refused: ";
     public const string UnenforcedPrefix = "unenforced: ";
 
@@ -18,7 +18,7 @@ internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : 
     /// <summary>A shorter wait is not worth leaving the run for.</summary>
     private static readonly TimeSpan Prompt = TimeSpan.FromSeconds(8);
 
-    private static readonly TimeSpan Grace = (2 * SlurmRelay.Patience) + TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Grace = (2 * RemoteRelay.Patience) + TimeSpan.FromSeconds(5);
 
     private readonly List<CarriedPath> _carried = [];
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -47,9 +47,9 @@ internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : 
     {
         var scratch = new CodeScratch(settings.State);
         string launch = Path.Combine(scratch.FullName, "launch");
-        File.WriteAllBytes(launch, new SlurmLaunch(settings, needs, [.. _carried], command).ToJson());
-        string[] program = settings.Slurm!.Program;
-        var start = StartInfo.Of(program[0], [.. program[1..], SlurmRelay.Word, launch]);
+        File.WriteAllBytes(launch, new RemoteLaunch(settings, needs, [.. _carried], command).ToJson());
+        string[] program = settings.Scheduler!.Program;
+        var start = StartInfo.Of(program[0], [.. program[1..], RemoteRelay.Word, launch]);
         var guard = new CodeGuard { MayBeInterrupted = true, Ended = _ => scratch.Dispose() };
         _submitted = TimeProvider.System.GetTimestamp();
         var relay = new CodeProcess(start, Grace, line => Route(line, command.OnLine), guard);
@@ -70,8 +70,9 @@ internal sealed class SlurmRuntime(CodeSettings settings, RuntimeNeeds needs) : 
             throw new OperationCanceledException();
         }
 
-        string remedy = _told is null ? "; check the runtime's key slurm, and that the compute nodes have its folder and demofl" : "";
-        throw new CodeException(_told ?? Told, $"the code cannot start under Slurm ({_relay.LastLine}){remedy}");
+        var scheduler = settings.Scheduler!;
+        string remedy = _told is null ? $"; {scheduler.Remedy}" : "";
+        throw new CodeException(_told ?? Told, $"the code cannot start under {scheduler.Name} ({_relay.LastLine}){remedy}");
     }
 
     private string Carry(string path, string target, bool isWritable)

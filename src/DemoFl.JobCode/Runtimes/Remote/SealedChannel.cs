@@ -20,6 +20,8 @@ internal enum FrameKind : byte
     Transfer,
     Disconnect,
     Exit,
+    Hello,
+    Probe,
 }
 
 /// <summary>One message between the relay and the agent.</summary>
@@ -31,41 +33,40 @@ internal sealed record Frame(FrameKind Kind, int Number = 0, string Text = "")
     public byte[] Data { get; init; } = [];
 }
 
+/// <summary>Carries whole messages in order, each way. One thread writes at a time, and one reads.</summary>
+internal interface IMessageLink
+{
+    void Write(byte[] message);
+
+    /// <exception cref="IOException">The other side has ended, or has sent no message.</exception>
+    byte[] Read();
+}
+
 /// <summary>
 /// Carries frames between the relay and the agent under AES-GCM, with a key for each direction of one allocation. The keys follow from
-/// ECDH over srun's streams and from a secret in the private folder, so neither a listener on the network nor a reader of the folder has
-/// them. A line holds a small frame, or announces the file of a large one, since srun's streams are slow. Sending is thread-safe.
+/// ECDH over the link and from a secret that the agent gets in another way, so neither a listener on the network nor a reader of the
+/// secret has them. Sending is thread-safe.
 /// </summary>
 internal sealed class SealedChannel : IDisposable
 {
-    private const string SecretName = "secret";
-    private const string Greeting = "demofl-key ";
-    private const string InFile = "@";
-    private const int MaxInline = 4096;
     private const int KeyBytes = 32;
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
+    private const string Changed = "A message between the node and its allocation was changed or cut off.";
 
     private readonly Lock _gate = new();
-    private readonly TextReader _input;
-    private readonly TextWriter _output;
+    private readonly IMessageLink _link;
     private readonly Direction _sent;
     private readonly Direction _received;
 
-    /// <summary>Waits for the other side, and agrees on the keys.</summary>
-    /// <exception cref="IOException">The other side has ended, or the folder is not shared.</exception>
-    public SealedChannel(TextReader input, TextWriter output, string folder, bool isRelay)
+    /// <summary>Waits for the other side, and agrees on the keys. Only its first frame shows that it has the secret.</summary>
+    /// <exception cref="IOException">The other side has ended, or has sent no key.</exception>
+    public SealedChannel(IMessageLink link, byte[] secret, bool isRelay)
     {
-        _input = input;
-        _output = output;
-        byte[] secret = File.ReadAllBytes(Path.Combine(folder, SecretName));
-        using var own = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        WriteLine(Greeting + Convert.ToBase64String(own.ExportSubjectPublicKeyInfo()));
-        using var other = ECDiffieHellman.Create();
-        other.ImportSubjectPublicKeyInfo(Convert.FromBase64String(ReadGreeting()), out _);
-        byte[] shared = own.DeriveRawSecretAgreement(other.PublicKey);
-        var toAgent = new Direction(Path.Combine(folder, "to-agent"), KeyOf("demofl/v1/slurm/to-agent"u8));
-        var toRelay = new Direction(Path.Combine(folder, "to-relay"), KeyOf("demofl/v1/slurm/to-relay"u8));
+        _link = link;
+        byte[] shared = Agree(link);
+        var toAgent = new Direction(KeyOf("demofl/v1/remote/to-agent"u8));
+        var toRelay = new Direction(KeyOf("demofl/v1/remote/to-relay"u8));
         _sent = isRelay ? toAgent : toRelay;
         _received = isRelay ? toRelay : toAgent;
         CryptographicOperations.ZeroMemory(shared);
@@ -73,9 +74,7 @@ internal sealed class SealedChannel : IDisposable
         AesGcm KeyOf(ReadOnlySpan<byte> use) => new(HKDF.DeriveKey(HashAlgorithmName.SHA256, shared, KeyBytes, secret, [.. use]), TagBytes);
     }
 
-    /// <summary>Prepares a private folder, before either side uses it.</summary>
-    public static void CreateSecret(string folder) =>
-        File.WriteAllBytes(Path.Combine(folder, SecretName), RandomNumberGenerator.GetBytes(KeyBytes));
+    public static byte[] NewSecret() => RandomNumberGenerator.GetBytes(KeyBytes);
 
     public void Send(Frame frame)
     {
@@ -83,30 +82,23 @@ internal sealed class SealedChannel : IDisposable
         var box = new byte[plain.Length + TagBytes];
         using var scope = _gate.EnterScope();
         _sent.Key.Encrypt(_sent.NextNonce(), plain, box.AsSpan(0, plain.Length), box.AsSpan(plain.Length));
-        if (box.Length > MaxInline)
-        {
-            // The file is closed before the other side looks it up, which NFS needs to show it whole.
-            File.WriteAllBytes(_sent.CurrentFile, box);
-        }
-
-        WriteLine(box.Length > MaxInline ? InFile : Convert.ToBase64String(box));
+        _link.Write(box);
     }
 
     /// <exception cref="IOException">The other side has ended, or the frame is not the next one that it has sent.</exception>
     public Frame Receive()
     {
-        string line = _input.ReadLine() ?? throw new EndOfStreamException();
+        byte[] box = _link.Read();
         byte[] nonce = _received.NextNonce();
         try
         {
-            byte[] box = line == InFile ? Take(_received.CurrentFile) : Convert.FromBase64String(line);
             var plain = new byte[Math.Max(0, box.Length - TagBytes)];
             _received.Key.Decrypt(nonce, box.AsSpan(0, plain.Length), box.AsSpan(plain.Length), plain);
             return FrameOf(plain);
         }
         catch (Exception e) when (e is CryptographicException or FormatException or ArgumentException)
         {
-            throw new IOException("A message between the node and its allocation was changed or cut off.", e);
+            throw new IOException(Changed, e);
         }
     }
 
@@ -116,11 +108,20 @@ internal sealed class SealedChannel : IDisposable
         _received.Key.Dispose();
     }
 
-    private static byte[] Take(string path)
+    private static byte[] Agree(IMessageLink link)
     {
-        byte[] content = File.ReadAllBytes(path);
-        File.Delete(path);
-        return content;
+        using var own = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        using var other = ECDiffieHellman.Create();
+        link.Write(own.ExportSubjectPublicKeyInfo());
+        try
+        {
+            other.ImportSubjectPublicKeyInfo(link.Read(), out _);
+            return own.DeriveRawSecretAgreement(other.PublicKey);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            throw new IOException(Changed, e);
+        }
     }
 
     private static byte[] BytesOf(Frame frame)
@@ -141,32 +142,10 @@ internal sealed class SealedChannel : IDisposable
         return frame with { Data = bytes[(int)reader.BaseStream.Position..] };
     }
 
-    /// <summary>A cluster's task prolog may print lines of its own first.</summary>
-    private string ReadGreeting()
-    {
-        while (_input.ReadLine() is { } line)
-        {
-            if (line.StartsWith(Greeting, StringComparison.Ordinal))
-            {
-                return line[Greeting.Length..];
-            }
-        }
-
-        throw new EndOfStreamException();
-    }
-
-    private void WriteLine(string line)
-    {
-        _output.Write($"{line}\n");
-        _output.Flush();
-    }
-
     /// <summary>A frame's nonce is its number, so one that is repeated, left out or reordered does not open.</summary>
-    private sealed record Direction(string Prefix, AesGcm Key)
+    private sealed record Direction(AesGcm Key)
     {
         private long _frames;
-
-        public string CurrentFile => $"{Prefix}-{_frames}";
 
         public byte[] NextNonce()
         {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 
 namespace DemoFl.JobCode;
@@ -7,12 +6,12 @@ namespace DemoFl.JobCode;
 /// Stands in for a job's code on the node's machine. It is a process of its own, so that it gives the allocation or its place in the queue
 /// back even if the node is killed. It exits with <see cref="CodeGuard.Interrupted"/> if the allocation ends before the code does.
 /// </summary>
-internal sealed class SlurmRelay(SlurmLaunch launch)
+internal sealed class RemoteRelay(RemoteLaunch launch)
 {
     /// <summary>The program's first argument. The second is the launch's file.</summary>
-    public const string Word = "--slurm-relay";
+    public const string Word = "--code-relay";
 
-    /// <summary>The wait for srun to end, after each way of asking it.</summary>
+    /// <summary>The wait for a scheduler, after each way of asking it to end an allocation.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly TaskCompletionSource<int> _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +25,11 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
     {
         try
         {
-            return await new SlurmRelay(SlurmLaunch.Parse(await File.ReadAllBytesAsync(path))).RunAsync();
+            return await new RemoteRelay(RemoteLaunch.Parse(await File.ReadAllBytesAsync(path))).RunAsync();
+        }
+        catch (CodeException failure)
+        {
+            return Refuse(failure.Told, failure.Message);
         }
         catch (Exception e) when (e is Win32Exception || Refusals.IsExpected(e))
         {
@@ -35,27 +38,25 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
         }
     }
 
+    private static int Refuse(string told, string message)
+    {
+        Console.WriteLine($"{RemoteRuntime.RefusedPrefix}{told}\n{message}");
+        return 1;
+    }
+
     private async Task<int> RunAsync()
     {
         var signals = BlockingWork.OnSignals(Interrupt);
-        var settings = launch.Settings;
-        string folder = settings.Slurm!.CreateFolder(settings.Label);
         try
         {
-            SealedChannel.CreateSecret(folder);
-            var start = settings.Slurm.Command(settings.Label, settings.Limits.Memory, folder);
-            start.RedirectStandardInput = true;
-            start.RedirectStandardOutput = true;
-            using var srun = Process.Start(start)!;
-            BlockingWork.Start(() => Serve(srun, folder), Fail);
+            await using var allocation = launch.Settings.Scheduler!.Allocation(launch);
+            await allocation.RequestAsync();
+            BlockingWork.Start(() => Serve(allocation), Fail);
             BlockingWork.Start(ForwardInput, Fail);
-            int exitCode = await _end.Task;
-            End(srun);
-            return exitCode;
+            return await _end.Task;
         }
         finally
         {
-            CodeFolders.Remove(folder);
             GC.KeepAlive(signals);
         }
     }
@@ -64,24 +65,18 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
 
     private void Fail(Exception cause)
     {
-        // If srun has ended, it has said why.
-        if (cause is not EndOfStreamException && _channel is not null && !_end.Task.IsCompleted)
+        if (cause is CodeException failure)
+        {
+            _end.TrySetResult(Refuse(failure.Told, failure.Message));
+        }
+
+        // If the agent has ended, it has said why.
+        if (cause is not EndOfStreamException && !_end.Task.IsCompleted)
         {
             Console.Error.WriteLine(cause.Message);
         }
 
         Interrupt();
-    }
-
-    /// <summary>The agent ends with its input. Only a signal makes srun leave the queue, and SIGKILL would leave the job there.</summary>
-    private void End(Process srun)
-    {
-        srun.StandardInput.BaseStream.Close();
-        if (!srun.WaitForExit(_channel is null ? TimeSpan.Zero : Patience))
-        {
-            using var kill = Process.Start("/bin/sh", ["-c", $"kill -TERM {srun.Id} 2>/dev/null"]);
-            srun.WaitForExit(Patience);
-        }
     }
 
     /// <summary>The node writes a line only once the code has started.</summary>
@@ -96,9 +91,9 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
         Interrupt();
     }
 
-    private void Serve(Process srun, string folder)
+    private void Serve(IAllocation allocation)
     {
-        var channel = new SealedChannel(srun.StandardOutput, srun.StandardInput, folder, isRelay: true);
+        var channel = allocation.Connect();
         _mirrors = [.. launch.Carried.Select((carried, index) => new FolderMirror(channel, index, carried.Path))];
         _channel = channel;
         channel.Send(new Frame(FrameKind.Launch) { Data = launch.ToJson() });
@@ -111,12 +106,18 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
         }
     }
 
+    /// <summary>In a pod, the code can take the agent's place, and must not write to more than it was given.</summary>
+    private FolderMirror WritableMirror(int index) =>
+        launch.Carried.ElementAtOrDefault(index) is { IsWritable: true }
+            ? _mirrors[index]
+            : throw new IOException("The job's code has sent a file for a folder that it may not write to.");
+
     private void Apply(Frame frame, SocketTunnel tunnel)
     {
         switch (frame.Kind)
         {
             case FrameKind.FilePart or FrameKind.FileEnd or FrameKind.FileRemoved:
-                _mirrors[frame.Number].Apply(frame);
+                WritableMirror(frame.Number).Apply(frame);
                 break;
             case FrameKind.Transfer or FrameKind.Disconnect:
                 tunnel.Apply(frame);
@@ -128,14 +129,13 @@ internal sealed class SlurmRelay(SlurmLaunch launch)
                 Console.WriteLine(frame.Text);
                 break;
             case FrameKind.Started:
-                Console.WriteLine(SlurmRuntime.StartedLine);
+                Console.WriteLine(RemoteRuntime.StartedLine);
                 break;
             case FrameKind.Unenforced:
-                Console.WriteLine(SlurmRuntime.UnenforcedPrefix + frame.Text);
+                Console.WriteLine(RemoteRuntime.UnenforcedPrefix + frame.Text);
                 break;
             case FrameKind.Refused:
-                Console.WriteLine($"{SlurmRuntime.RefusedPrefix}{frame.Text}\n{Encoding.UTF8.GetString(frame.Data)}");
-                _end.TrySetResult(1);
+                _end.TrySetResult(Refuse(frame.Text, Encoding.UTF8.GetString(frame.Data)));
                 break;
             case FrameKind.Exit:
                 _end.TrySetResult(frame.Number is >= 0 and < CodeGuard.Interrupted ? frame.Number : 1);

@@ -1,0 +1,171 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace DemoFl.JobCode;
+
+/// <summary>One Job, whose pod connects to the relay. The relay watches it through the API server only until then.</summary>
+internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
+{
+    /// <summary>The exit codes of a container whose pod is deleted, after SIGKILL and SIGTERM.</summary>
+    private const int Killed = 137;
+    private const int Terminated = 143;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan GreetingPatience = TimeSpan.FromSeconds(30);
+
+    /// <summary>The kubelet's reasons for a wait that only the owner can end. A first failure to pull an image may pass.</summary>
+    private static readonly string[] LastingWaits =
+    [
+        "ImagePullBackOff",
+        "ErrImageNeverPull",
+        "InvalidImageName",
+        "CreateContainerConfigError",
+        "CreateContainerError",
+    ];
+
+    private readonly NodePod? _node = launch.Settings.Kubernetes!.Node;
+    private readonly KubernetesApi _api = new(launch.Settings.Kubernetes!.Node);
+    private readonly string _name = $"demofl-code-{Guid.NewGuid():N}";
+    private readonly byte[] _secret = SealedChannel.NewSecret();
+    private TcpListener? _listener;
+    private IPAddress _address = IPAddress.None;
+    private bool _isRequested;
+
+    private string Selector => $"{JobManifest.StartLabel}={_name}";
+
+    public async Task RequestAsync()
+    {
+        try
+        {
+            var own = await _api.OwnPodAsync();
+            _address = IPAddress.Parse(own.Status?.PodIP ?? throw new ApiUnavailableException("the node's pod has no address yet"));
+            _listener = Listen();
+            string? data = launch.Needs.HidesData ? null : launch.Needs.Data;
+            var job = new JobManifest(launch.Settings, own).For(_name, (IPEndPoint)_listener.LocalEndpoint, _secret, data);
+
+            // The Job may exist although its answer is lost.
+            _isRequested = true;
+            await _api.CreateAsync(job);
+        }
+        catch (ApiUnavailableException e)
+        {
+            throw new CodeException(RemoteRuntime.Told, $"{e.Message}; if that lasts, check the chart's value network.apiServer");
+        }
+    }
+
+    public SealedChannel Connect()
+    {
+        SealedChannel? channel = null;
+        while (channel is null)
+        {
+            if (_listener!.Server.Poll(PollInterval, SelectMode.SelectRead))
+            {
+                channel = Greet(_listener.AcceptSocket());
+            }
+            else
+            {
+                RequirePendingAsync().GetAwaiter().GetResult();
+            }
+        }
+
+        _listener!.Stop();
+        PodProbe.Require(channel, _node!, _address, launch.Settings.Hidden);
+        return channel;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            if (_isRequested)
+            {
+                await _api.DeleteJobsAsync(Selector);
+            }
+        }
+        catch (IOException)
+        {
+            // The agent ends with this process's connection, and Kubernetes then deletes the Job.
+        }
+
+        _api.Dispose();
+        _listener?.Dispose();
+    }
+
+    private static void RequireStartable(KubeContainerState? state)
+    {
+        if (state?.Waiting is { } wait && LastingWaits.Contains(wait.Reason))
+        {
+            throw Refusal(wait, "check the runtime's image, and the imagePullSecrets of the node's pod");
+        }
+
+        if (state?.Terminated is { ExitCode: not (0 or Killed or Terminated) } end)
+        {
+            throw Refusal(end, "the image needs glibc, libstdc++ and OpenSSL, and the pod must reach its node");
+        }
+
+        static CodeException Refusal(KubeCause cause, string remedy) =>
+            new(RemoteRuntime.Told, $"its pod reports {cause.Reason}: {cause.Message?.Trim().ReplaceLineEndings(" ")}; {remedy}");
+    }
+
+    private TcpListener Listen()
+    {
+        foreach (int port in _node!.Ports)
+        {
+            var listener = new TcpListener(_address, port);
+            try
+            {
+                listener.Start();
+                return listener;
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+            {
+                // Another job's pod has not connected yet.
+                listener.Dispose();
+            }
+        }
+
+        throw new CodeException(RemoteRuntime.Told, $"{_node.Ports.Length} pods of this node are already pending; wait for one to start");
+    }
+
+    /// <summary>Null unless the caller has the secret. The pods of this node's other jobs can reach the port too.</summary>
+    private SealedChannel? Greet(Socket socket)
+    {
+        using var limit = new CancellationTokenSource(GreetingPatience);
+        using var closing = limit.Token.Register(socket.Dispose);
+        try
+        {
+            var channel = new SealedChannel(new SocketLink(socket), _secret, isRelay: true);
+            channel.Receive();
+            return channel;
+        }
+        catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
+        {
+            socket.Dispose();
+            return null;
+        }
+    }
+
+    /// <summary>Returns if the pod may still start.</summary>
+    private async Task RequirePendingAsync()
+    {
+        try
+        {
+            // The Job is read first, so that the cause of its failure is in its pod's status.
+            var job = await _api.FindJobAsync(_name);
+            foreach (var pod in await _api.PodsAsync(Selector))
+            {
+                KubeContainerStatus[] containers = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
+                Array.ForEach(containers, container => RequireStartable(container.State));
+            }
+
+            if (job is null or { Status: { Failed: > 0 } or { Succeeded: > 0 } })
+            {
+                throw new IOException("Its pod was deleted or evicted before it started.");
+            }
+        }
+        catch (ApiUnavailableException)
+        {
+            // A restart of the API server must not cost the pod its place in the queue.
+        }
+    }
+}
