@@ -33,6 +33,9 @@ data: {}
 trainer: {}
 # The trainer's NVIDIA GPUs. Name other devices in trainer.resources.limits.
 gpus: 0
+# A site's runtimes for a job's code, with the keys of `runtimes` in node.yaml, where they can stand instead. For one with
+# `engine: kubernetes`, the node starts pods, and the chart adds a service account, a role and a network policy for those.
+runtimes: {}
 # The size of the largest start file, at 4 bytes for each averaged parameter. The pod's memory, its scratch space and its claim for one job
 # follow from it, unless `container`, `trainer` or `storage` set them. Add a frozen base, activations and more ranks in trainer.resources.
 # Kubernetes cannot change an installed claim's template, so in an upgrade also give its present size in `storage`.
@@ -57,6 +60,9 @@ network:
   # A network policy cannot name hosts, so by default the roster's ports are allowed at any address.
   # List the servers to narrow that, as in [{ipBlock: {cidr: 192.0.2.0/24}}].
   servers: []
+  # A node that starts pods may use the ports 443 and 6443 at any address, for the API server. List its endpoints to narrow that.
+  # `kubectl get endpointslice kubernetes -n default` shows them. For another port, add a rule to `egress`.
+  apiServer: []
   # More egress rules, for a proxy, a database or a Collector, as in [{ports: [{port: 5432}]}].
   # The chart requires a rule for the port of a proxy or Collector. It cannot check hosts, or addresses from Secrets.
   egress: []

@@ -60,6 +60,7 @@ The other lines stay as they are, because Helm reads YAML less strictly than Dem
     {{- fail (printf "The chart cannot replace `%s` in config. Begin a line with each key, without quotes or indentation." $key) }}
   {{- end }}
 {{- end }}
+{{- with .Values.runtimes }}{{ $_ := set $options "runtimes" . }}{{ end }}
 {{- $others }}{{ toYaml $options }}
 {{ end }}
 
@@ -88,6 +89,15 @@ volumes:
   {{- if include "demofl.needsSharedMemory" . }}
   - { name: demofl-shm, emptyDir: { medium: Memory } }
   {{- end }}
+  {{- /* Kubernetes's own mount would give the token to the trainer too. */}}
+  {{- if include "demofl.startsPods" . }}
+  - name: demofl-account
+    projected:
+      sources:
+        - serviceAccountToken: { path: token }
+        - configMap: { name: kube-root-ca.crt, items: [{ key: ca.crt, path: ca.crt }] }
+        - downwardAPI: { items: [{ path: namespace, fieldRef: { fieldPath: metadata.namespace } }] }
+  {{- end }}
 keys:
   - { name: secret, mountPath: /run/secrets/demofl, readOnly: true }
   - { name: {{ $isServer | ternary "keys" "demofl-state" }}, mountPath: /run/demofl-keys }
@@ -106,6 +116,9 @@ main:
   {{- end }}
   {{- if .Values.trainer }}
   - { name: trainer, mountPath: /run/trainer }
+  {{- end }}
+  {{- if include "demofl.startsPods" . }}
+  - { name: demofl-account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true }
   {{- end }}
 trainer:
   - { name: trainer, mountPath: /run/trainer }

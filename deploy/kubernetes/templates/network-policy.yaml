@@ -22,6 +22,12 @@ spec:
         - { protocol: TCP, port: servers }
         {{- end }}
     {{- end }}
+    {{- if include "demofl.startsPods" . }}
+    # The pods' own policy limits the ports. The node tests that with a further port, which this rule must not block.
+    - from:
+        - podSelector:
+            matchLabels: {{ include "demofl.codeLabels" . }}
+    {{- end }}
     {{- range .Values.network.ingress }}
     - {{ toJson . }}
     {{- end }}
@@ -59,6 +65,12 @@ spec:
             matchLabels: { app.kubernetes.io/name: demofl-server }
       ports:
         - { protocol: TCP, port: {{ $isServer | ternary 7071 7070 }} }
+    {{- end }}
+    {{- if include "demofl.startsPods" . }}
+    - to: {{ toJson (.Values.network.apiServer | default list) }}
+      ports:
+        - { protocol: TCP, port: 443 }
+        - { protocol: TCP, port: 6443 }
     {{- end }}
     {{- range .Values.network.egress }}
     - {{ toJson . }}

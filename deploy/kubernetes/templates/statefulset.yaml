@@ -47,6 +47,9 @@
 
 {{- $_ = set $pod "volumes" (concat $pod.volumes $storage.volumes) }}
 {{- $_ = set $pod "initContainers" $first }}
+{{- if include "demofl.startsPods" . }}
+  {{- $_ = set $pod "serviceAccountName" .Release.Name }}
+{{- end }}
 {{- include "demofl.merge" (list $pod .Values.pod) -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -65,6 +68,9 @@ spec:
       annotations:
         kubectl.kubernetes.io/default-container: {{ $main.name }}
         checksum/config: {{ list .Values.config .Values.ca .Values.files | toJson | sha256sum | quote }}
+        {{- with .Values.runtimes }}
+        checksum/runtimes: {{ toJson . | sha256sum | quote }}
+        {{- end }}
     spec: {{- toYaml $pod | nindent 6 }}
   volumeClaimTemplates:
     - metadata: { name: demofl-state }

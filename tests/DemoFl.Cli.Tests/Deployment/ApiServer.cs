@@ -55,6 +55,7 @@ internal sealed class ApiServer : IDisposable
                     $"--secure-port={_ports[2]}",
                     $"--cert-dir={_folder.Path}",
                     $"--token-auth-file={users}",
+                    "--authorization-mode=RBAC",
                     $"--service-account-key-file={key}",
                     $"--service-account-signing-key-file={key}",
                     "--service-account-issuer=https://127.0.0.1",
@@ -69,6 +70,11 @@ internal sealed class ApiServer : IDisposable
         OperatingSystem.IsLinux()
         && Programs.IsThere("kubectl")
         && Array.TrueForAll(["etcd", "kube-apiserver", "helm"], p => Find(p) is not null);
+
+    public int Port => _ports[2];
+
+    /// <summary>The server's certificate and that of its CA, as PEM.</summary>
+    public string Certificate => File.ReadAllText(_folder["apiserver.crt"]);
 
     public async Task ReadyAsync()
     {
