@@ -1,19 +1,22 @@
 # The machine's file system and the images. No registry is contacted: Debian's packages stand in for the base images.
 version=$(sed -n 's/^appVersion: //p' "$root/deploy/kubernetes/Chart.yaml")
+program_libraries=(/lib/x86_64-linux-gnu/lib{dl.so.2,pthread.so.0,rt.so.1,stdc++.so.6,ssl.so.3})
 
 builder() { buildah --root "$cache/storage" --runroot "$cache/storage/run" --storage-driver vfs "$@"; }
 
 # debian FOLDER VARIANT PACKAGES
 debian() {
-  [ ! -d "$cache/$1" ] || return 0
-  rm -rf --one-file-system "$cache/partial"
+  [ ! -d "$cache/$1" ] || [ "$(cat "$cache/$1.packages")" != "$3" ] || return 0
+  rm -rf --one-file-system "$cache/partial" "${cache:?}/$1"
   mmdebstrap --variant="$2" --dpkgopt=force-unsafe-io --include="$3" bookworm "$cache/partial"
   mv "$cache/partial" "$cache/$1"
+  echo "$3" >"$cache/$1.packages"
 }
 
 build_debian() {
   local system=systemd,systemd-sysv,udev,dbus,linux-image-cloud-amd64,openssh-server,iproute2,libssl3,libstdc++6
-  debian debian minbase $system,iptables,containerd,runc,containernetworking-plugins
+  local code=bubblewrap,python3-numpy,python3-grpcio,python3-protobuf
+  debian debian minbase $system,iptables,containerd,runc,containernetworking-plugins,$code
 }
 
 # stand_in NAME PROGRAM_OR_PATH...: an image with these files of this machine, and the libraries that they load.
@@ -37,6 +40,7 @@ stand_in() {
   builder add "$container" "$folder" /
   builder config --env PATH=/usr/local/bin:/usr/bin:/dotnet "$container"
   [ "$1" != pause ] || builder config --cmd 'sleep infinity' "$container"
+  [ "$1" != study ] || builder config --env DOTNET_EnableWriteXorExecute=0 "$container"
   builder commit --rm "$container" "localhost/$1"
 }
 
@@ -47,12 +51,11 @@ save() {
 }
 
 build_stand_ins() {
-  local runtime=(/lib/x86_64-linux-gnu/lib{dl.so.2,pthread.so.0,rt.so.1,stdc++.so.6,ssl.so.3})
   note "runtime image: Debian's glibc, libstdc++ and OpenSSL, without a shell; SDK image: those, Bash and this machine's SDK"
   [ ! -f "$cache/images/chaos.tar" ] || return 0
   mkdir -p "$cache/images"
-  stand_in runtime "${runtime[@]}"
-  stand_in sdk "${runtime[@]}" sh bash env dirname grep mktemp rm cat du mkdir chmod
+  stand_in runtime "${program_libraries[@]}"
+  stand_in sdk "${program_libraries[@]}" sh bash env dirname grep mktemp rm cat du mkdir chmod
   stand_in pause sleep
   stand_in chaos sh curl jq kubectl
   save pause localhost/pause:1
