@@ -10,6 +10,7 @@ import subprocess
 import sys
 import sysconfig
 from pathlib import Path
+from typing import Sequence
 
 import demofl
 
@@ -38,27 +39,27 @@ runroot = "{folder}/run"
 """
 
 
-def write_root(root: Path) -> None:
-    """The standard library, the packages that the runners import, and the shared libraries of all of them."""
+def write_root(root: Path, programs: Sequence[str] = (), modules: Sequence[str] = ()) -> None:
+    """The standard library, the packages that the runners import, any further ones, and the shared libraries of all of them."""
     for name in ["usr/bin", "usr/lib", "usr/lib64", "etc", "tmp", "proc", "sys", "dev", "var/tmp", "run"]:
         (root / name).mkdir(parents=True)
     for name in ["bin", "lib", "lib64"]:
         (root / name).symlink_to(f"usr/{name}")
     for name in ["passwd", "group"]:
         (root / "etc" / name).touch()
-    programs = {name: os.path.realpath(shutil.which(name) or name) for name in PROGRAMS}
-    for name, path in {**programs, "python3": os.path.realpath(sys.executable)}.items():
+    paths = {name: os.path.realpath(shutil.which(name) or name) for name in [*PROGRAMS, *programs]}
+    for name, path in {**paths, "python3": os.path.realpath(sys.executable)}.items():
         shutil.copy(path, root / "usr/bin" / name)
     library = sysconfig.get_path("stdlib")
     shutil.copytree(library, f"{root}{library}", ignore=shutil.ignore_patterns("test", "config-*", "sitecustomize.py"))
-    used = _output(sys.executable, "-c", _LIST_FILES)
+    used = _output(sys.executable, "-c", "".join(f"import {module}\n" for module in modules) + _LIST_FILES)
     for package in set(re.findall(r"^/\S*-packages/[^/\s]+", used, re.M)):
         _copy(Path(package), root)
         for metadata in Path(package).parent.glob(f"{Path(package).name}-*-info"):
             _copy(metadata, root)
     shutil.copytree(Path(demofl.__file__).parent, f"{root}{library}/demofl")
     _copy(Path("/usr/share/zoneinfo"), root)  # Debian's pandas reads it.
-    linked = _output("ldd", sys.executable, *programs.values(), *set(re.findall(r"/\S+\.so\S*$", used, re.M)))
+    linked = _output("ldd", sys.executable, *paths.values(), *set(re.findall(r"/\S+\.so\S*$", used, re.M)))
     for path in set(re.findall(r"(?:=> |^\t)(/\S+)", linked, re.M)):
         folder = "usr/lib64" if path.startswith("/lib64/") else "usr/lib"
         shutil.copy(path, root / folder)

@@ -80,7 +80,8 @@ internal sealed class NodeCommand
     {
         HelpName = "NAME=DATA",
         Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS. "
-            + "With code:PATH, here or in --data, a job's own code may read that path once you have approved the code.",
+            + "With code:PATH, here or in --data, a job's own code may read that path once you have approved the code. "
+            + "With service:FILE, it may query the database that this file describes.",
         DefaultValueFactory = _ => [],
     };
 

@@ -136,7 +136,10 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         CheckPartyDisks(keys, data, isNode);
         foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
         {
-            await CheckAsync("data", "correct the key data, dataset or trainer; a trainer must be running.", async () =>
+            string fix = DataSettings.ServicePathOf(spec) is { } file
+                ? $"correct {file}; its service must be running."
+                : "correct the key data, dataset or trainer; a trainer must be running.";
+            await CheckAsync("data", fix, async () =>
             {
                 using var catalog = new DatasetCatalog(
                     data! with
@@ -147,6 +150,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
                     ["doctor"]
                 );
                 await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
+                if (data.ServiceOf(spec) is { } service)
+                {
+                    using var connection = await JobCode.ServiceRelay.ConnectAsync(service, cancellation);
+                    return Finding.Ok("data", $"{spec} answers at {service.Address}");
+                }
+
                 return DataSettings.IsTrainer(spec) || (DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec)) is not null
                     ? Finding.Ok("data", spec)
                     : Finding.Warn("data", $"{spec} is synthetic.", "name your own data with the key data.");
@@ -193,6 +202,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         try
         {
             string? place = DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec);
+            place = DataSettings.ServicePathOf(spec) is null ? place : null;
             string? folder = Path.Exists(place) ? Path.GetDirectoryName(Storage.Links.TargetOf(Path.GetFullPath(place))) : null;
             return folder is not null && RunPlace.Unwritable(folder) is null ? folder : null;
         }

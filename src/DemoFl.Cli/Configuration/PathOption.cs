@@ -59,10 +59,16 @@ internal static class ValuePaths
     public static string Trainer(string address, string folder) =>
         address.Split(':', 2) is ["unix", not "" and var path] ? $"unix:{File(path, folder)}" : address;
 
+    public static string FileOrService(string data, string folder) =>
+        DataSettings.ServicePathOf(data) is null
+            ? File(data, folder)
+            : DataSettings.ServicePrefix + File(data[DataSettings.ServicePrefix.Length..], folder);
+
     public static string Data(string spec, string folder) =>
         spec switch
         {
             _ when DataSettings.IsTrainer(spec) => DataSettings.TrainerPrefix + Trainer(spec[DataSettings.TrainerPrefix.Length..], folder),
+            _ when DataSettings.ServicePathOf(spec) is not null => FileOrService(spec, folder),
             _ when DataSettings.CodePathOf(spec) is not null => DataSettings.CodePrefix
                 + File(spec[DataSettings.CodePrefix.Length..], folder),
             _ => Datasets.Resolve(spec, folder),

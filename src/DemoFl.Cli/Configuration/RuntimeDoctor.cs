@@ -17,7 +17,9 @@ internal sealed class RuntimeDoctor(DataSettings data, DataOwner owner, Cancella
     /// <summary>One check for each language and dataset. It throws if it fails.</summary>
     public IEnumerable<Func<Task<Finding>>> Checks()
     {
-        foreach (string path in data.CodePaths)
+        // The runtime refuses jobs on a service that it cannot confine.
+        var refused = ServiceForwarder.Supports(data.Code) ? [] : data.Specs.Values.Select(DataSettings.ServicePathOf).OfType<string>();
+        foreach (string path in data.CodePaths.Except(refused))
         {
             if (data.Code.Python is not null)
             {
@@ -42,7 +44,7 @@ internal sealed class RuntimeDoctor(DataSettings data, DataOwner owner, Cancella
         limit.CancelAfter(settings.Slurm is null ? Timeout.InfiniteTimeSpan : QueuePatience);
         try
         {
-            await TrialFunction.RunAsync(settings, isR, showsData ? path : null, limit.Token);
+            await TrialFunction.RunAsync(settings, isR, showsData && settings.Service is null ? path : null, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

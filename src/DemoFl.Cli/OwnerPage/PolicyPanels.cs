@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
@@ -34,7 +35,9 @@ internal static class PolicyPanels
         string places = string.Join(" or ", host.Data.InEachRuntime().Select(runtime => runtime.Code.Place).Distinct());
         foreach (string path in host.Data.CodePaths)
         {
-            yield return $"A job's own code may read {path} once you have approved it, {places}.";
+            yield return host.Data.ServiceAt(path) is { } service
+                ? $"A job's own code may query a data service once you have approved it. {string.Join(' ', ServiceReview.LinesOf(service))}"
+                : $"A job's own code may read {path} once you have approved it, {places}.";
         }
 
         string[] tasks = [.. (policy.Subjects ?? host.Allowed).Except(["training"])];

@@ -60,6 +60,11 @@ internal static class CodeAdmission
             throw new Holdup(Told).ToException(host.Name, $"{Told}, {key}; {remedy}");
         }
 
+        if (host.Data.ServiceNamed(offer.Dataset) is not null && !ServiceForwarder.Supports(InRuntime(host, offer).Code))
+        {
+            throw Refusal(host.Name, "the job's runtime cannot confine code to a data service there; set runtime to another one");
+        }
+
         if (offer.Terms.Noise?.Unit == PrivacyUnit.Record)
         {
             throw Refusal(host.Name, "an epsilon per record cannot be enforced on a job's code");

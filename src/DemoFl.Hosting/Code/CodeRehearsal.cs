@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
 using DemoFl.Storage;
@@ -26,18 +27,36 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
         };
     }
 
+    public static CliException ServiceAsTable() =>
+        new CliException("A data service is no table, and only a job's code can query it. Set code in the job, and leave schema out.");
+
+    /// <summary>The settings for a dataset of <see cref="DataSettings.OwnCodeSpec"/>, with its service if it is one.</summary>
+    /// <exception cref="CliException">It is a service, and the job asks for a table.</exception>
+    public static CodeSettings OnData(CodeSettings settings, string spec, Jobs.CodeTable? table = null)
+    {
+        if (DataSettings.ServicePathOf(spec) is not { } file)
+        {
+            return settings;
+        }
+
+        var service = table is null ? ServiceFile.Read(file) : throw ServiceAsTable();
+        return settings with { Service = service, Hidden = [.. settings.Hidden, .. service.Files] };
+    }
+
     /// <summary>Runs the code on sample data until it has saved its start model, in a scratch folder.</summary>
     /// <exception cref="CliException">It fails.</exception>
     public static async Task SaveStartAsync(
         CodeArchive code,
         CodeSettings settings,
-        string data,
+        string sample,
         string start,
         Jobs.CodeTable? table,
         CancellationToken cancellation
     )
     {
-        var site = new CodeSite(await CompleteAsync(settings, cancellation), data, Path.GetDirectoryName(start)!)
+        string spec = DataSettings.OwnCodeSpec(sample);
+        string data = DataSettings.CodePathOf(spec)!;
+        var site = new CodeSite(OnData(await CompleteAsync(settings, cancellation), spec, table), data, Path.GetDirectoryName(start)!)
         {
             StartFile = start,
 

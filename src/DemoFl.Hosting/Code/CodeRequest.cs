@@ -32,19 +32,20 @@ internal static class CodeRequest
                 Answers = "The analyst, the server's users and the other sites get the model.",
                 Also = "Approval covers every job with this code. Its hyperparameters and start file are input that nobody reviews.",
             };
-        return new OwnerRequest(
+        var request = new OwnerRequest(
             RequestKind.Code,
             TermsOf(code, runtime),
             $"{(code.HasFunctions ? "Site functions" : "Training code")} {code.Hash[..12]}"
         )
         {
-            // An approval that was given for one kind of isolation does not hold for another.
-            Version = runtime.Isolation,
+            // An approval that was given for one kind of isolation does not hold for another, nor for another service or account.
+            Version = runtime.Service is { } service ? $"{runtime.Isolation} {service.Id}" : runtime.Isolation,
             Author = job.Author,
             Purpose = job.Purpose,
             Summary = summary,
             Details = [$"SHA-256: {code.Hash}", StartOf(code, runtime), "Files:", .. code.Files.Keys.Select(name => $" {name}")],
         };
+        return ServiceReview.AddTo(request, runtime.Service);
     }
 
     /// <summary>

@@ -90,7 +90,8 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
             Handover = HandoverOf(request),
             Source = () => datasets.Find(offer.Dataset)!.ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource(),
             LastWrite = () => datasets.Find(offer.Dataset)!.LastWrite(),
-            Offered = request.Schema is null ? path : null,
+            Offered = request.Schema is null && settings.Service is null ? path : null,
+            Service = settings.Service,
             Hidden = settings.Hidden,
         };
         return new FunctionsOffer(offer, request, host.Owner.State, _name)

@@ -58,8 +58,8 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         }
 
         var ofCode = job.Code is { } code ? HoldOf(() => consent.RequireCode(offer, Store, code, CodeApproval)) : null;
-        string concerns =
-            Project is null || IsCoveredByProject() ? "" : ", because the project does not cover its arguments or text columns";
+        string uncovered = job.Data.Service is { AsksForEachJob: true } ? "a data service" : "its arguments or text columns";
+        string concerns = Project is null || IsCoveredByProject() ? "" : $", because the project does not cover {uncovered}";
         var ofJob = passes ? null : HoldOf(() => consent.RequireJob(offer, request, concerns));
         NodeRefusedException[] holds = [.. new[] { ofCode, ofJob }.OfType<NodeRefusedException>()];
         if (holds is [])
@@ -123,6 +123,11 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
     /// <summary>Whether the job's project lets these functions run unasked, as its owner has it now.</summary>
     private bool IsCoveredByProject()
     {
+        if (job.Data.Service is { AsksForEachJob: true })
+        {
+            return false;
+        }
+
         try
         {
             return Project?.RequireScope() is { } scope && ArgumentReview.AreCovered(job, scope);

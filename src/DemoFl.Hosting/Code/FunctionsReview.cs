@@ -72,6 +72,11 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
     private IEnumerable<string> Details(JobOffer offer, Survey survey)
     {
+        foreach (string line in job.Data.Service is { } service ? ServiceReview.LinesOf(service) : [])
+        {
+            yield return line;
+        }
+
         if (Request.Released is not [])
         {
             yield return $"Released functions: {string.Join(", ", Request.Released)}. You can read each of their tables afterwards.";
@@ -111,7 +116,8 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
     private Survey Read(CancellationToken cancellation)
     {
-        var survey = new Survey("The whole dataset, whose persons nobody counts", new SiteComparison(Summary: "", Details: []));
+        string uncounted = job.Data.Service is null ? "The whole dataset, whose persons nobody counts" : ServiceReview.Persons;
+        var survey = new Survey(uncounted, new SiteComparison(Summary: "", Details: []));
         try
         {
             survey = survey with { Sites = SiteComparison.Of(job) };

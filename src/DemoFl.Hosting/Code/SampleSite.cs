@@ -18,7 +18,7 @@ internal sealed class SampleSite : ISampleSite, IAsyncDisposable
     /// <param name="code">Code with site functions.</param>
     /// <param name="settings">Completed as for a rehearsal.</param>
     /// <param name="table">The sample of a job with a schema, or null.</param>
-    /// <param name="path">The file or folder that is the sample of a job without one, or null.</param>
+    /// <param name="path">The file, folder or service that is the sample of a job without one, or null.</param>
     /// <param name="output">Receives each line of the code's output.</param>
     /// <param name="cancellation">Interrupts the start.</param>
     /// <exception cref="CodeException">The interpreter, a package or the sandbox is missing.</exception>
@@ -32,11 +32,12 @@ internal sealed class SampleSite : ISampleSite, IAsyncDisposable
         CancellationToken cancellation
     )
     {
-        string? data = path is null ? null : DataSettings.RequireCodeData(Path.GetFullPath(path));
-        var process = new FunctionsProcess(code, await CodeRehearsal.CompleteAsync(settings, cancellation))
+        string spec = path is null ? "" : DataSettings.OwnCodeSpec(path);
+        settings = CodeRehearsal.OnData(await CodeRehearsal.CompleteAsync(settings, cancellation), spec);
+        var process = new FunctionsProcess(code, settings)
         {
             Table = table,
-            Data = data,
+            Data = settings.Service is null ? DataSettings.CodePathOf(spec) : null,
             Output = output,
             IsSample = true,
         };

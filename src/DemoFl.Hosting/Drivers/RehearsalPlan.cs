@@ -5,7 +5,6 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
-using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Drivers;
@@ -145,7 +144,12 @@ internal sealed record RehearsalPlan(DriverOptions Options, JobValues Job, Local
 
         if (!job.HasSchema && site.Functions is null)
         {
-            return DataSettings.CodePrefix + DataSettings.RequireCodeData(Path.GetFullPath(HomePath.Locate(site.Data)));
+            return DataSettings.OwnCodeSpec(site.Data);
+        }
+
+        if (DataSettings.ServicePathOf(site.Data) is not null)
+        {
+            throw CodeRehearsal.ServiceAsTable();
         }
 
         string table = Learning.Datasets.Resolve(site.Data, CommandContext.Current.Folder);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -21,11 +22,17 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     /// <summary>Marks a file or folder that only jobs' own code reads.</summary>
     public const string CodePrefix = "code:";
 
+    /// <summary>Marks the file that describes a <see cref="DataService"/>, which only jobs' own code queries.</summary>
+    public const string ServicePrefix = "service:";
+
     /// <summary>Stands for one of <see cref="NodeHost.OwnTrainers"/>.</summary>
     public const string OwnTrainer = "trainer:in-process";
 
     /// <summary>Stands for the data of a party whose <see cref="NodeHost.OwnFunctions"/> hold it, and that has no trainer.</summary>
     public const string OwnFunctions = "trainer:functions";
+
+    /// <summary>The services by their files. Each is read once, so its address cannot change under a running job's approval.</summary>
+    private readonly ConcurrentDictionary<string, DataService> _services = new();
 
     /// <summary>The names that the server may know.</summary>
     public IReadOnlyList<string> Listed { get; private init; } = [];
@@ -69,11 +76,28 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     /// <summary>False if a job's code could read the node's keys.</summary>
     public bool MayLead => Runtimes.Append(Code).All(runtime => runtime.Sandbox != SandboxKind.None);
 
-    /// <summary>The full path of a dataset for jobs' code; null for any other.</summary>
-    public static string? CodePathOf(string spec) =>
-        spec.StartsWith(CodePrefix, StringComparison.Ordinal) && spec.Length > CodePrefix.Length
-            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Locate(spec[CodePrefix.Length..])))
-            : null;
+    /// <summary>The full path of a dataset for jobs' code, which for a service is that of its file; null for any other.</summary>
+    public static string? CodePathOf(string spec) => PathAfter(CodePrefix, spec) ?? ServicePathOf(spec);
+
+    /// <summary>The full path of a service's file; null for any other dataset.</summary>
+    public static string? ServicePathOf(string spec) => PathAfter(ServicePrefix, spec);
+
+    /// <summary>The dataset for a job's code on the user's own machine, which is given as a path or as <c>service:FILE</c>.</summary>
+    /// <inheritdoc cref="RequireCodeData" path="/exception"/>
+    public static string OwnCodeSpec(string data) =>
+        ServicePathOf(data) is { } file
+            ? ServicePrefix + file
+            : CodePrefix + RequireCodeData(Path.GetFullPath(Tables.HomePath.Locate(data)));
+
+    /// <summary>The service that a dataset is, or null.</summary>
+    /// <inheritdoc cref="ServiceFile.Read" path="/exception"/>
+    public DataService? ServiceOf(string spec) => ServicePathOf(spec) is { } file ? _services.GetOrAdd(file, ServiceFile.Read) : null;
+
+    /// <summary>The service that one of the <see cref="CodePaths"/> describes, or null.</summary>
+    public DataService? ServiceAt(string path) => Specs.Values.Any(spec => ServicePathOf(spec) == path) ? ServiceOf(ServicePrefix + path) : null;
+
+    /// <summary>The service of a job's dataset; null if it is none, or the node lacks it.</summary>
+    public DataService? ServiceNamed(string? dataset) => Specs.TryGetValue(dataset ?? Unnamed, out string? spec) ? ServiceOf(spec) : null;
 
     /// <summary>The same, or the full path of a table if the owner has named an interpreter. The node itself reads such a table.</summary>
     public string? PathForCode(string spec) =>
@@ -94,6 +118,11 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         return Specs.Keys.Where(name => PathOf(Specs[name]) is { } path && Encloses(path, data));
     }
 
+    private static string? PathAfter(string prefix, string spec) =>
+        spec.StartsWith(prefix, StringComparison.Ordinal) && spec.Length > prefix.Length
+            ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Tables.HomePath.Locate(spec[prefix.Length..])))
+            : null;
+
     private static string? PathOf(string spec) => CodePathOf(spec) ?? Datasets.PlaceOf(spec);
 
     private static bool Encloses(string outer, string inner) =>
@@ -111,9 +140,10 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var trainers = Specs.Values.Where(IsTrainer);
         var sockets = trainers.Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
-        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
+        var credentials = Specs.Values.SelectMany(spec => ServiceOf(spec)?.Files ?? []);
+        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others, .. credentials];
         var located = own.OfType<string>().Select(Tables.HomePath.Locate);
-        return Code with { Hidden = [.. Code.Hidden, .. located], State = owner.State };
+        return Code with { Hidden = [.. Code.Hidden, .. located], State = owner.State, Service = ServiceAt(data) };
     }
 
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>

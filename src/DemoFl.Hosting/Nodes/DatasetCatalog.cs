@@ -1,3 +1,4 @@
+using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
@@ -109,6 +110,13 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
             throw new CliException(
                 "Data for a job's code needs `demofl node` with --code-python or --code-rscript, and without --count or --parts."
             );
+        }
+
+        if (settings.ServiceAt(path) is not null)
+        {
+            return settings.InEachRuntime().Any(runtime => ServiceForwarder.Supports(runtime.Code))
+                ? WithoutTrainer(name, findLog: null)
+                : throw new CliException($"No runtime can confine a job's code to the service of {path}. Add one that runs on this machine.");
         }
 
         DataSettings.RequireCodeData(path);

@@ -161,7 +161,10 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
     {
         if (job.Project is not "")
         {
-            return false;
+            // A data service cannot be compared with its state at an earlier answer. Site functions have a request of their own.
+            return job.Terms.CodeSha256 is not ""
+                && !job.Declaration.CallsFunctions()
+                && host.Data.ServiceNamed(job.Dataset) is { AsksForEachJob: true };
         }
 
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);

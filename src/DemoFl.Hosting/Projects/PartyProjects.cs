@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Analytics.Projects;
+using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -262,7 +263,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             {
                 RunsFunctions = host.Data.TakesCode || host.OwnFunctions is not null,
             };
-            request = review.ToRequest() with
+            request = ServiceReview.AddTo(review.ToRequest(), host.Data.ServiceNamed(offer.Dataset)) with
             {
                 Author = offer.Brief.Author,
                 Guarantee = new OwnerGuarantee(host, _name, offer).OfJob(project.Terms.Sites),

@@ -3,7 +3,6 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
-using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -103,8 +102,7 @@ internal static class LocalParties
             throw new CliException("code is set, so each party needs data and no trainer. Use `demofl run` with --party PATH for each.");
         }
 
-        const string Prefix = DataSettings.TrainerPrefix + DataSettings.CodePrefix;
-        return Array.ConvertAll(parties, party => party with { Data = Prefix + DataSettings.RequireCodeData(HomePath.Locate(party.Data)) });
+        return Array.ConvertAll(parties, party => party with { Data = DataSettings.TrainerPrefix + DataSettings.OwnCodeSpec(party.Data) });
     }
 
     /// <summary>

@@ -143,6 +143,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     private Task<LocalParty> Start(LocalParty party, CodeArchive code, CodeSettings settings, RehearsedStates states, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
+        settings = CodeRehearsal.OnData(settings, party.Trainer!, _table);
         var site = new CodeSite(settings, RehearsedStates.DataOf(party), states.Open(party))
         {
             Threads = Math.Max(1, Environment.ProcessorCount / options.Parties.Count),

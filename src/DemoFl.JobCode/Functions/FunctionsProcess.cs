@@ -75,7 +75,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     public bool IsInterrupted => _process is { IsInterrupted: true };
 
     /// <summary>The end of the last process's output.</summary>
-    public string[] Lines => Array.FindAll(_process?.Lines ?? [], line => line != ReplyLine);
+    public string[] Lines => [.. (_process?.Lines ?? []).Where(line => line != ReplyLine).Select(settings.Redact)];
 
     /// <summary>Bounds the next replies by what this call's layout can hold.</summary>
     public void Expect(FunctionCall call) => _maxReplyBytes = ReplyBytesFor(call.Layout.Numbers, call.Content.Length);
@@ -114,7 +114,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         _exchange = runner.Exchange;
         Versions = runner.Versions;
         Starting();
-        _process = runtime.Start(command with { OnLine = OnLine });
+        _process = ServiceForwarder.Start(runtime, command with { OnLine = OnLine }, settings);
         _runtime = runtime;
         _load = RunnerMessages.Load(Site, Table, runner.ShownData, IsSample);
         await EndingOnFailureAsync(runtime.AllocatedAsync(cancellation));
@@ -198,7 +198,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         }
         else
         {
-            Output?.Invoke(line);
+            Output?.Invoke(settings.Redact(line));
         }
     }
 
@@ -216,7 +216,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
             }
 
             var known = Array.Find(RunnerFaults, other => other.Code == kind.Text) ?? CallFault.Exception;
-            fault = new CallFaultException(known, reply.Text("detail"));
+            fault = new CallFaultException(known, settings.Redact(reply.Text("detail")));
         }
         catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
         {

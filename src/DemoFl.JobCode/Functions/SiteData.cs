@@ -28,6 +28,9 @@ internal sealed class SiteData
     /// <summary>The file or folder that the code reads itself, or null.</summary>
     public string? Offered { get; init; }
 
+    /// <summary>The service that the code queries, or null. Only its address and account can be compared.</summary>
+    public DataService? Service { get; init; }
+
     /// <summary>The paths in it that are not data, such as the node's state.</summary>
     public IReadOnlyList<string> Hidden { get; init; } = [];
 
@@ -40,7 +43,7 @@ internal sealed class SiteData
     {
         if (Handover is null)
         {
-            return Offered is null ? "" : DigestOfFiles(Links.RealPath(Offered), Hidden);
+            return Offered is null ? Service?.Id ?? "" : DigestOfFiles(Links.RealPath(Offered), Hidden);
         }
 
         var written = LastWrite();

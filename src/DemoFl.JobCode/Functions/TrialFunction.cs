@@ -13,7 +13,7 @@ internal static class TrialFunction
     /// <summary>Starts and calls it as a job would.</summary>
     /// <param name="settings">The runtime.</param>
     /// <param name="isR">Whether to try its R, and not its Python.</param>
-    /// <param name="data">The path that the function gets but does not read; null for a table of one synthetic number.</param>
+    /// <param name="data">The path that the function gets but does not read; null for a service, or a table of one synthetic number.</param>
     /// <param name="cancellation">Interrupts the trial.</param>
     /// <exception cref="CodeException">It fails.</exception>
     public static async Task RunAsync(CodeSettings settings, bool isR, string? data, CancellationToken cancellation)
@@ -25,7 +25,7 @@ internal static class TrialFunction
         await using var process = new FunctionsProcess(code, settings)
         {
             Data = data,
-            Table = data is null ? new TableValue(1, [column]) : null,
+            Table = data is null && settings.Service is null ? new TableValue(1, [column]) : null,
             Threads = 1,
         };
         try

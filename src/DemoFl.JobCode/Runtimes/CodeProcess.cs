@@ -64,6 +64,9 @@ internal sealed class CodeProcess : IAsyncDisposable
     /// <summary>The limit for which it was ended, in words; or null.</summary>
     public string? Breach { get; private set; }
 
+    /// <summary>Serves the process, and is disposed of with it; or null.</summary>
+    public IDisposable? Attachment { get; set; }
+
     public string[] Lines
     {
         get
@@ -119,6 +122,7 @@ internal sealed class CodeProcess : IAsyncDisposable
     {
         _stop.TrySetResult();
         await Exit;
+        Attachment?.Dispose();
     }
 
     private int RunAndCleanUp(ProcessStartInfo start, TimeSpan grace, Action<string>? onLine)

@@ -78,6 +78,13 @@ internal sealed record CodeSettings
     /// <summary>Paths that the sandbox never shows, even inside a folder that it does show.</summary>
     public IReadOnlyList<string> Hidden { get; init; } = [];
 
+    /// <summary>The dataset, if it is a service; otherwise null. It has a password, so it is never written to a file.</summary>
+    [System.Text.Json.Serialization.JsonIgnore]
+    public DataService? Service { get; init; }
+
+    /// <inheritdoc cref="DataService.Redact"/>
+    public string Redact(string text) => Service?.Redact(text) ?? text;
+
     /// <summary>The node's state folder, which holds the <see cref="CodeScratch"/>; null outside a node.</summary>
     public string? State { get; init; }
 

@@ -22,6 +22,7 @@ internal sealed class Sandbox : ICodeRuntime
         + "in a restricted pod, install the code as a trainer, or set sandbox to none";
 
     public const string Told = "its sandbox for a job's code cannot start";
+    public const string Hosts = "127.0.0.1 localhost\n::1 localhost\n::ffff:127.0.0.1 localhost\n";
     private const string Home = "/run/home";
     private const int MaxLinks = 40;
 
@@ -182,7 +183,7 @@ internal sealed class Sandbox : ICodeRuntime
     {
         Add("passwd", $"job:x:1000:1000::{Home}:/bin/sh\n");
         Add("group", "job:x:1000:\n");
-        Add("hosts", "127.0.0.1 localhost\n::1 localhost\n::ffff:127.0.0.1 localhost\n");
+        Add("hosts", Hosts);
 
         void Add(string name, string text)
         {

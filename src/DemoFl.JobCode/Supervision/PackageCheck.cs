@@ -61,6 +61,7 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
 
     private async Task CheckAsync(CancellationToken cancellation)
     {
+        await ServiceForwarder.RequireProgramAsync(settings, cancellation);
         if (code.Entry == CodeArchive.RFunctions)
         {
             await RInstallation.RequireAsync(settings, code.Requirements, used: [], cancellation);

@@ -159,7 +159,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     public string Withhold(string text)
     {
         using var scope = _gate.EnterScope();
-        string line = TextTable.Printable(text);
+        string line = TextTable.Printable(_site.Redact(text));
         if (_messages.Count < MaxMessages && !_messages.Contains(line))
         {
             _messages.Add(line);
@@ -279,7 +279,8 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
     {
         string path = Path.Combine(Folder.FullName, CodeStore.FailureName);
         string heading = $"Job {Offer.Brief.Number}, code {Terms.Code.Hash}";
-        bool isStored = Folder.TryWrite(CodeStore.FailureName, [heading, .. process.Lines.Select(TextTable.Printable)]);
+        var output = process.Lines.Select(_site.Redact).Select(TextTable.Printable);
+        bool isStored = Folder.TryWrite(CodeStore.FailureName, [heading, .. output]);
 
         // The output may quote the rows, and a node's own output goes to the system's logs.
         string text = "the job's code failed";

@@ -8,7 +8,7 @@ namespace DemoFl.JobCode;
 /// Starts a job's code on one party's data, at a node or in a rehearsal. Its side is <c>demofl/_job_code.py</c>. One start at a time.
 /// </summary>
 /// <param name="settings">The interpreter and the sandbox.</param>
-/// <param name="data">The full path of the data.</param>
+/// <param name="data">The full path of the data, or of the file that describes its service.</param>
 /// <param name="folder">A folder for this job and party, which outlasts a restart.</param>
 internal sealed class CodeSite(CodeSettings settings, string data, string folder) : IDisposable
 {
@@ -68,6 +68,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     public bool HidesGpus =>
         settings is { Sandbox: not SandboxKind.None, Slurm: null } && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
 
+    /// <inheritdoc cref="DataService.Redact"/>
+    public string Redact(string text) => settings.Redact(text);
+
     public PackageCheck PackagesOf(CodeArchive code) => new(settings, code, hasTable: Table is not null);
 
     /// <summary>Tries the interpreter, the sandbox and its devices, without any code. Returns null if there are no devices.</summary>
@@ -109,7 +112,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         };
         starting();
         _runtime = runtime;
-        return runtime.Start(command);
+        return ServiceForwarder.Start(runtime, command, settings);
     }
 
     /// <summary>Waits until the trainer listens at <see cref="Address"/>. Returns false if it has failed instead.</summary>
@@ -148,14 +151,14 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     private void AddInputs(Dictionary<string, string> variables, ICodeRuntime runtime, CancellationToken cancellation)
     {
         string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
-        if (Table is null)
-        {
-            variables["DEMOFL_DATA"] = runtime.Data!;
-        }
-        else
+        if (Table is not null)
         {
             string table = WriteTable(Table(cancellation));
             variables["DEMOFL_TABLE"] = runtime.Show(table, "/job/table");
+        }
+        else if (settings.Service is null)
+        {
+            variables["DEMOFL_DATA"] = runtime.Data!;
         }
 
         variables["DEMOFL_STATE"] = runtime.Share(state, "/job/state");
@@ -224,7 +227,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     {
         var needs = new RuntimeNeeds(python.Folders, data, _private, TrialProgram: python.Executable)
         {
-            HidesData = Table is not null,
+            HidesData = Table is not null || settings.Service is not null,
             Links = python.Links(),
         };
         var runtime = await CodeRuntimes.OpenAsync(settings, needs, cancellation);

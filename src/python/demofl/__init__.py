@@ -30,6 +30,7 @@ from .driver import Sites, open
 from .diagnostics import Diagnostic
 from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
 from .scores import Scores
+from .site_service import DataService, data_service
 from .site_table import table
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
@@ -37,6 +38,7 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 
 # Without ``open``, which would hide the built-in function.
 __all__ = [
+    "DataService", "data_service",
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "Project",
     "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
     "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of",

@@ -31,7 +31,8 @@ def open(
     """Rehearses site functions on this machine, with a process for each site and the same protocol as a service. Raises :class:`Error`.
 
     parties
-        A list, or a dict by name, of pandas or Polars frames or paths of tables. Without a ``schema``, paths of any files or folders.
+        A list, or a dict by name, of pandas or Polars frames or paths of tables. Without a ``schema``, paths of any files or folders,
+        or ``"service:FILE"`` for a database.
     code
         The folder with ``sites.py`` or ``sites.R``.
     schema

@@ -98,6 +98,9 @@ describe_error <- function(error, calls) {
 
 load_code <- function(site, request) {
   site$data <- if (is.null(request[["table"]])) request[["path"]] else request[["table"]]
+  if (is.null(site$data)) {
+    site$data <- offered_service()
+  }
   site$is_sample <- isTRUE(request[["isSample"]] == 1)
   if (is.data.frame(site$data) && site$is_sample) {
     watch_comparisons(site)
@@ -111,6 +114,18 @@ load_code <- function(site, request) {
     )
   }
   list(functions = unname(Map(describe, site$functions, names(site$functions))))
+}
+
+# The details of the site's data service, of which those that the owner has not set are NULL; or NULL if it offers none.
+offered_service <- function() {
+  fields <- c("host", "port", "database", "user", "password", "ca_file")
+  values <- Sys.getenv(paste0("DEMOFL_DATA_", toupper(fields)))
+  service <- lapply(structure(values, names = fields), function(value) if (nzchar(value)) value)
+  if (is.null(service$host)) {
+    return(NULL)
+  }
+  service$port <- as.integer(service$port)
+  service
 }
 
 marked_functions <- function() {

@@ -49,6 +49,16 @@ internal static class CasesOfCode
             [.. NodeLine(f), $"--dataset=a=code:{f.Path}"],
         ["There is no {path}. Name the file or folder that the job's code reads."] = f =>
             [.. NodeLine(f), $"--dataset=a=code:{f["absent"]}", "--code-python=python3"],
+        ["No runtime can confine a job's code to the service of {path}. Add one that runs on this machine."] = f =>
+            [.. NodeLine(f), $"--dataset=a={ServiceIn(f)}", "--runtimes=a.python=python3", $"--runtimes=a.slurm.folder={f.Path}"],
+        ["A data service is no table, and only a job's code can query it. Set code in the job, and leave schema out."] = f =>
+            [
+                "drive",
+                $"--exchange={f.Path}",
+                $"--set=code={CodeWith(f, "sites.py")}",
+                $"--set=schema={f["schema.json"]}",
+                .. Enumerable.Repeat($"--party={ServiceIn(f)}", 3),
+            ],
         ["code is set, so each party needs data and no trainer. Use `demofl run` with --party PATH for each."] = f =>
             ["run", "--set=code=a", "--folder", f["run"]],
     };
@@ -59,6 +69,8 @@ internal static class CasesOfCode
 
     private static string[] WithTable(TemporaryFolder f, string key) =>
         [.. Submit(f, CodeWith(f, "train.py")), $"--set=schema={f["schema.json"]}", $"--set={key}"];
+
+    private static string ServiceIn(TemporaryFolder f) => $"service:{f.Write("service.yaml", "host: db.invalid\nport: 5432")}";
 
     private static string CodeInBothLanguages(TemporaryFolder f)
     {

@@ -21,7 +21,7 @@ internal sealed class DriveCommand
     private readonly Option<string[]> _party = new("--party")
     {
         HelpName = "[NAME=]PATH",
-        Description = "Rehearse on this machine, with a site that has this table, or without a schema any file or folder (repeatable).",
+        Description = "Rehearse on this machine, with a site that has this table, or without a schema any file, folder or service:FILE (repeatable).",
         DefaultValueFactory = _ => [],
     };
     private readonly Option<DirectoryInfo?> _folder = new("--folder")
@@ -117,7 +117,7 @@ internal sealed class DriveCommand
 /// <summary>The options with which a job's functions run on the analyst's machine.</summary>
 internal sealed class SampleOptions
 {
-    private readonly Option<string?> _sample = new PathOption<string?>("--sample")
+    private readonly Option<string?> _sample = new PathOption<string?>("--sample", ValuePaths.FileOrService)
     {
         HelpName = "PATH",
         Description =

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -22,7 +21,7 @@ internal sealed class JobSubmit
     {
         Description = "Default to an external model, as `run` does with trainers. For use by the Python package.", Hidden = true,
     };
-    private readonly Option<string?> _sampleData = new PathOption<string?>("--sample-data")
+    private readonly Option<string?> _sampleData = new PathOption<string?>("--sample-data", ValuePaths.FileOrService)
     {
         HelpName = "PATH",
         Description = "Start the job's code on this data of yours first, so that it writes the start model. The data is not sent.",
@@ -68,14 +67,13 @@ internal sealed class JobSubmit
             throw new CliException("--sample-data lets a job's code write the start model. Set code in the job, and leave start out.");
         }
 
-        string data = DataSettings.RequireCodeData(Path.GetFullPath(sample));
         string scratch = Directory.CreateTempSubdirectory("demofl.").FullName;
         try
         {
             string start = Hosting.Runs.LocalParties.StartIn(scratch);
             set = [.. set, $"{ModelKeys.Start.Key}={start}"];
             var job = JobFile.Read(path, set);
-            await CodeRehearsal.SaveStartAsync(CodeKey.Of(job)!, settings, data, start, CodeTable.Of(job), cancellation);
+            await CodeRehearsal.SaveStartAsync(CodeKey.Of(job)!, settings, sample, start, CodeTable.Of(job), cancellation);
             return await SubmitAsync(parsed, set, cancellation);
         }
         finally

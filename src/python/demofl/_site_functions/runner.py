@@ -12,6 +12,7 @@ from typing import Any, Callable, Dict, Optional
 
 from .. import functions
 from ..functions import _mark_of
+from ..site_service import DataService, _offered_service
 from .arrays import array_of, in_order
 from .chained import ADVICE, ChainedAssignments
 from .comparisons import Comparisons
@@ -39,6 +40,7 @@ class Runner:
         self._functions: Functions = {}
         self._frame: Any = None
         self._path: Optional[str] = None
+        self._service: Optional[DataService] = _offered_service()
         self._is_sample = False
         self._comparisons: Optional[Comparisons] = None
 
@@ -122,7 +124,9 @@ class Runner:
     def _data_for(self, request: Message) -> Any:
         if request.get("table") is not None:
             return frame_of(request["table"]).copy()
-        return self._path if self._frame is None else self._frame.copy()
+        if self._frame is not None:
+            return self._frame.copy()
+        return self._service if self._path is None else self._path
 
 
 def _marked_functions() -> Functions:

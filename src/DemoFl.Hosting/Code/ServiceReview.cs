@@ -1,0 +1,43 @@
+using DemoFl.JobCode;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Code;
+
+/// <summary>Words a data service for its owner, in requests and on the owner's page. None of it leaves the site.</summary>
+internal static class ServiceReview
+{
+    /// <summary>See <see cref="RequestSummary.Persons"/>.</summary>
+    public const string Persons = "A data service, whose persons nobody counts. The account's rights are the limit";
+
+    public static string[] LinesOf(DataService service)
+    {
+        string database = service.Database is null ? "" : $", database {service.Database}";
+        string account = service.User is null ? "" : $", as {service.User}";
+        string password = service.Password is null ? "" : " It can read the password.";
+        return
+        [
+            $"The code connects to the data service {service.Address}{database}{account}.{password}",
+            "Your node cannot count persons, withhold columns or notice changed data there.",
+            "The account's rights are the limit, including any way out that the service has. Use a read-only account that sees only "
+                + "the data that you mean to offer.",
+        ];
+    }
+
+    /// <summary>The request for a version of code or for a project, if its dataset is a service.</summary>
+    public static OwnerRequest AddTo(OwnerRequest request, DataService? service)
+    {
+        if (service is null)
+        {
+            return request;
+        }
+
+        string inProject = service.AsksForEachJob
+            ? "Each job on this service waits for you, also in a project. To waive that, set ask-each-job to false."
+            : "A project's jobs on this service run unasked, however its data has changed, because you have set ask-each-job to false.";
+        return request with
+        {
+            Summary = request.Summary! with { Persons = Persons },
+            Details = [.. LinesOf(service), inProject, .. request.Details],
+        };
+    }
+}

@@ -1,0 +1,133 @@
+using System.Net.Sockets;
+
+namespace DemoFl.JobCode;
+
+/// <summary>
+/// Joins each connection to a Unix socket with a new one to a data service. It reads none of the bytes, so the code can choose no other
+/// address, and TLS runs from the code to the service. Disposal ends all connections. Thread-safe.
+/// </summary>
+internal sealed class ServiceRelay : IDisposable
+{
+    /// <summary>Each takes two of the node's file descriptors.</summary>
+    public const int MaxConnections = 64;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    private readonly DataService _service;
+    private readonly CancellationTokenSource _stop = new();
+    private int _connections;
+
+    /// <param name="service">The only address that it connects to.</param>
+    /// <param name="path">The socket's path, in a private folder.</param>
+    public ServiceRelay(DataService service, string path)
+    {
+        _service = service;
+        _ = AcceptAsync(Listen(path), _stop.Token);
+    }
+
+    public static Socket Listen(string path)
+    {
+        var address = new UnixDomainSocketEndPoint(path);
+        var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(address);
+        listener.Listen();
+        return listener;
+    }
+
+    /// <exception cref="CodeException">The address does not answer.</exception>
+    public static async Task<Socket> ConnectAsync(DataService service, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Patience);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(service.Host, service.Port, limit.Token);
+            socket.NoDelay = true;
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            return socket;
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            socket.Dispose();
+            cancellation.ThrowIfCancellationRequested();
+            string cause = e is SocketException ? e.Message : $"no reply in {Patience.TotalSeconds} s";
+            throw new CodeException("its data service does not answer", $"the data service {service.Address} does not answer ({cause})");
+        }
+    }
+
+    /// <summary>A source without a timer needs no disposal, and so this can be repeated.</summary>
+    public void Dispose() => _stop.Cancel();
+
+    private static bool IsEnd(Exception e) => e is IOException or SocketException or OperationCanceledException;
+
+    /// <summary>Passes the end of one direction on, while the other goes on. A failure ends both.</summary>
+    private static async Task CopyAsync(Socket source, Socket target, CancellationTokenSource both)
+    {
+        var buffer = new byte[64 * 1024];
+        try
+        {
+            await using var output = new NetworkStream(target);
+            while (await source.ReceiveAsync(buffer, both.Token) is > 0 and var count)
+            {
+                await output.WriteAsync(buffer.AsMemory(0, count), both.Token);
+            }
+
+            target.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception e) when (IsEnd(e))
+        {
+            await both.CancelAsync();
+        }
+    }
+
+    private async Task AcceptAsync(Socket listener, CancellationToken stop)
+    {
+        using (listener)
+        {
+            try
+            {
+                while (true)
+                {
+                    _ = ServeAsync(await listener.AcceptAsync(stop), stop);
+                }
+            }
+            catch (Exception e) when (IsEnd(e))
+            {
+                // The code has ended, or its further connections now fail.
+            }
+        }
+    }
+
+    private async Task ServeAsync(Socket code, CancellationToken stop)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _connections) > MaxConnections)
+            {
+                Warn($"the job's code is refused more than {MaxConnections} open connections to {_service.Address}");
+                return;
+            }
+
+            using var service = await ConnectAsync(_service, stop);
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            await Task.WhenAll(CopyAsync(code, service, both), CopyAsync(service, code, both));
+        }
+        catch (CodeException failure)
+        {
+            // The code's driver sees only a connection that closes.
+            Warn(failure.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // The code has ended.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _connections);
+            code.Dispose();
+        }
+    }
+
+    private static void Warn(string text) => DiagnosticSink.Report(NodeCodes.CodeFailed.Of(text, text));
+}
