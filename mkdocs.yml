@@ -67,6 +67,7 @@ nav:
   - Your own method:
       - start/tutorial-functions.md
       - guides/site-functions.md
+      - guides/data-services.md
       - guides/methods.md
   - Ledger and market:
       - guides/ledger.md

@@ -1,5 +1,5 @@
 -- Synthetic tables with some columns of the OMOP Common Data Model. Each person has at least five rows.
--- Older and diabetic persons get the target drug more often, and have a higher risk. The drug's own odds ratio is 1.5.
+-- Older and diabetic persons get the target drug more often, and have a higher risk. The drug raises it too.
 SELECT setseed(%(seed)s);
 
 CREATE TEMPORARY TABLE truth AS

@@ -81,7 +81,8 @@ class Warehouse(contextlib.ExitStack):
             yield connection.cursor()
 
     def _start(self, settings: Mapping[str, object]) -> None:
-        initdb, postgres = program("initdb"), program("postgres")
+        initdb = program("initdb")
+        postgres = program("postgres")
         if initdb is None or postgres is None:
             sys.exit("PostgreSQL is missing. On Debian, run: apt-get install --no-install-recommends postgresql")
         options: Dict[str, Any] = {"user": self._user, "cwd": self._folder, "text": True}

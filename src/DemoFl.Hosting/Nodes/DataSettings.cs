@@ -94,7 +94,8 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public DataService? ServiceOf(string spec) => ServicePathOf(spec) is { } file ? _services.GetOrAdd(file, ServiceFile.Read) : null;
 
     /// <summary>The service that one of the <see cref="CodePaths"/> describes, or null.</summary>
-    public DataService? ServiceAt(string path) => Specs.Values.Any(spec => ServicePathOf(spec) == path) ? ServiceOf(ServicePrefix + path) : null;
+    public DataService? ServiceAt(string path) =>
+        Specs.Values.Any(spec => ServicePathOf(spec) == path) ? ServiceOf(ServicePrefix + path) : null;
 
     /// <summary>The service of a job's dataset; null if it is none, or the node lacks it.</summary>
     public DataService? ServiceNamed(string? dataset) => Specs.TryGetValue(dataset ?? Unnamed, out string? spec) ? ServiceOf(spec) : null;
@@ -141,8 +142,8 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var sockets = trainers.Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
         var credentials = Specs.Values.SelectMany(spec => ServiceOf(spec)?.Files ?? []);
-        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others, .. credentials];
-        var located = own.OfType<string>().Select(Tables.HomePath.Locate);
+        string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
+        var located = own.OfType<string>().Concat(credentials).Select(Tables.HomePath.Locate);
         return Code with { Hidden = [.. Code.Hidden, .. located], State = owner.State, Service = ServiceAt(data) };
     }
 

@@ -116,7 +116,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         {
             return settings.InEachRuntime().Any(runtime => ServiceForwarder.Supports(runtime.Code))
                 ? WithoutTrainer(name, findLog: null)
-                : throw new CliException($"No runtime can confine a job's code to the service of {path}. Add one that runs on this machine.");
+                : throw new CliException(
+                    $"No runtime can confine a job's code to the service of {path}. Add one that runs on this machine."
+                );
         }
 
         DataSettings.RequireCodeData(path);

@@ -75,7 +75,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     public bool IsInterrupted => _process is { IsInterrupted: true };
 
     /// <summary>The end of the last process's output.</summary>
-    public string[] Lines => [.. (_process?.Lines ?? []).Where(line => line != ReplyLine).Select(settings.Redact)];
+    public string[] Lines => [.. OwnLines.Select(settings.Redact)];
+
+    private string[] OwnLines => Array.FindAll(_process?.Lines ?? [], line => line != ReplyLine);
 
     /// <summary>Bounds the next replies by what this call's layout can hold.</summary>
     public void Expect(FunctionCall call) => _maxReplyBytes = ReplyBytesFor(call.Layout.Numbers, call.Content.Length);

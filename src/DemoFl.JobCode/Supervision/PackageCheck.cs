@@ -47,6 +47,7 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
         try
         {
             await CheckAsync(limit.Token);
+            await ServiceForwarder.RequireProgramAsync(settings, limit.Token);
             _hasPassed = true;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
@@ -61,7 +62,6 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
 
     private async Task CheckAsync(CancellationToken cancellation)
     {
-        await ServiceForwarder.RequireProgramAsync(settings, cancellation);
         if (code.Entry == CodeArchive.RFunctions)
         {
             await RInstallation.RequireAsync(settings, code.Requirements, used: [], cancellation);

@@ -38,12 +38,11 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 
 # Without ``open``, which would hide the built-in function.
 __all__ = [
-    "DataService", "data_service",
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "Project",
     "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
     "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of",
     "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees",
-    "unchecked",
+    "unchecked", "DataService", "data_service",
 ]
 
 

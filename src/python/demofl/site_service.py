@@ -26,7 +26,7 @@ def data_service() -> DataService:
     """Returns the site's data service in a job's training code. A site function gets it as its first argument."""
     service = _offered_service()
     if service is None:
-        raise Error("There is no data service here. Call demofl.data_service() in a job's code, on a dataset that is given as service:FILE.")
+        raise Error("There is no data service here. Call demofl.data_service() in a job's code, on a dataset given as service:FILE.")
     return service
 
 

@@ -116,7 +116,7 @@ public sealed class DataServiceTests : CodeFolderTests
         Assert.Equal((Verdict.Fail, Verdict.Ok), (silent.Verdict, answering.Verdict));
         Assert.Contains("does not answer", silent.Detail, StringComparison.Ordinal);
 
-        async Task<Finding> CheckAsync() => (await new ConfigDoctor(default).CheckFileAsync(config)).Single(found => found.Check == "data");
+        async Task<Finding> CheckAsync() => (await new ConfigDoctor(default).CheckFileAsync(config)).Single(found => found.Name == "data");
     }
 
     [SandboxFact]

@@ -17,6 +17,7 @@ internal static class DisclosurePage
         | queries at level `audited` | exact totals, also of small groups | a minimum group size in results, and a log of all queries |
         | a study plan | as much as at `audited` | your review of the whole plan |
         | boosted trees, or a histogram without a level | exact sums in every bin | nothing, if they are alone in a bin |
+        | code on a [data service](../guides/data-services.md) | the code's results | your review of the code, and the account's rights |
         | a job with an epsilon, which is level `dp` | noisy sums | differential privacy, within your privacy budget |
 
         The server also sees who takes part, who refuses, and how long each takes. Without a server, the coordinating institution has that

@@ -25,6 +25,7 @@ def cohort(service: demofl.DataService, target: int, comparator: int, outcome: i
 def newton(service: demofl.DataService, concepts: np.ndarray, beta: np.ndarray) -> dict:
     rows = cohort(service, *map(int, concepts))
     x = np.c_[np.ones(len(rows)), rows[:, :4]]
-    persons, events = rows[:, 4], rows[:, 5]
+    persons = rows[:, 4]
+    events = rows[:, 5]
     risk = 1 / (1 + np.exp(-x @ beta))
     return {"score": x.T @ (events - persons * risk), "information": x.T * (persons * risk * (1 - risk)) @ x}

@@ -21,7 +21,8 @@ internal sealed class DriveCommand
     private readonly Option<string[]> _party = new("--party")
     {
         HelpName = "[NAME=]PATH",
-        Description = "Rehearse on this machine, with a site that has this table, or without a schema any file, folder or service:FILE (repeatable).",
+        Description =
+            "Rehearse on this machine, with a site that has this table, or without a schema any file, folder or service:FILE (repeatable).",
         DefaultValueFactory = _ => [],
     };
     private readonly Option<DirectoryInfo?> _folder = new("--folder")

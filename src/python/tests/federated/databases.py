@@ -29,7 +29,8 @@ def example_module() -> Any:
 
 def certify(folder: Path) -> tuple[Path, Path]:
     """Returns a self-signed certificate and its key."""
-    certificate, key = folder / "tls.crt", folder / "tls.pem"
+    certificate = folder / "tls.crt"
+    key = folder / "tls.pem"
     kind = ["-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
     names = ["-subj", f"/CN={TLS_NAME}", "-addext", f"subjectAltName=DNS:{TLS_NAME}"]
     subprocess.run(["openssl", "req", *kind, *names, "-keyout", key, "-out", certificate], check=True, capture_output=True)

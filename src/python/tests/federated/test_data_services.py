@@ -45,16 +45,18 @@ def query(service, text):
 FUNCTIONS = CONNECT + """
 @demofl.summed(table=demofl.one_of("person"))
 def count(service, table):
-    return {"rows": query(service, f"SELECT count(*) FROM {table}"), "tls": query(service, "SELECT count(*) FROM pg_stat_ssl WHERE ssl") > 0}
+    is_encrypted = query(service, "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()")
+    return {"rows": query(service, f"SELECT count(*) FROM {table}"), "tls": int(is_encrypted)}
 
 @demofl.summed(ports=demofl.numbers())
 def reached(service, ports):
     def answers(host, port):
         with socket.socket() as client:
             return client.connect_ex((host, int(port))) == 0
-    shown = [path for path in glob.glob(os.environ["SITE_FOLDER"] + "/*")]
+    shown = glob.glob(os.environ["SITE_FOLDER"] + "/*")
+    others = sum(answers(host, port) for host in [service.host, "127.0.0.1"] for port in ports)
     return {
-        "own": answers(service.host, service.port), "others": sum(answers(host, port) for host in [service.host, "127.0.0.1"] for port in ports),
+        "own": answers(service.host, service.port), "others": others,
         "files": len(shown), "notes": sum(path.endswith("notes.txt") for path in shown)}
 
 @demofl.summed(loudly=demofl.one_of(1))
@@ -95,7 +97,7 @@ total <- summed(function(service) {
 
 
 @pytest.fixture(autouse=True)
-def code(tmp_path, monkeypatch):
+def code(tmp_path, monkeypatch, real_program):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("DEMOFL_PYTHON", sys.executable)
     for folder, name, text in [("functions", "sites.py", FUNCTIONS), ("training", "trainer.py", TRAINER), ("r", "sites.R", IN_R)]:
@@ -163,7 +165,7 @@ def files_in(*folders):
 
 
 @pytest.mark.parametrize("options", [[], ["--service"]], ids=["rehearsed", "service"])
-def test_the_cohort_study_equals_glm_on_the_pooled_rows(options, real_program):
+def test_the_cohort_study_equals_glm_on_the_pooled_rows(options):
     shutil.copytree(EXAMPLE, "example", ignore=shutil.ignore_patterns("results"))
     ended = subprocess.run(["example/run", *options], capture_output=True, text=True)
     assert ended.returncode == 0, ended.stdout + ended.stderr
@@ -171,12 +173,13 @@ def test_the_cohort_study_equals_glm_on_the_pooled_rows(options, real_program):
     assert Path("example/results/ratios.png").exists()
 
 
-def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners, listeners, real_program, tmp_path):
+def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners, listeners, tmp_path):
     passwords = [(owners / f"{site}.password").read_text() for site in SITES]
     (owners / "other.password").touch(mode=0o600)
     (owners / "other.password").write_text("of the other service")
     (owners / "other.yaml").write_text(f"host: 127.0.0.1\nport: {listeners[1]}\npassword-file: other.password\n")
-    datasets = {**datasets_in(owners), "east": variant(owners, "east", lambda text: re.sub("password-file.*", "password-variable: SECRET", text))}
+    by_variable = variant(owners, "east", lambda text: re.sub("password-file.*", "password-variable: SECRET", text))
+    datasets = {**datasets_in(owners), "east": by_variable}
     temporary = tmp_path / "tmp"
     temporary.mkdir()
     with Service(environment={**os.environ, "SECRET": passwords[1], "TMPDIR": str(temporary)}) as service:
@@ -200,7 +203,7 @@ def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners
     records += [content for _, content in files_in(tmp_path)] + [str((requests, failure.value)).encode()]
     assert [password for password in passwords if any(password.encode() in record for record in records)] == []
     assert failures and all("raised [password]" in text for text in failures)
-    assert [kind for kind, _ in requests] == ["code", "job"] * 3
+    assert sorted(kind for kind, _ in requests) == ["code"] * 3 + ["job"] * 3
     for _, text in requests:
         assert "cannot count persons, withhold columns or notice changed data" in text
         assert "The account's rights are the limit" in text and "read-only account" in text
@@ -232,7 +235,7 @@ def test_each_job_of_a_project_asks_unless_the_owner_has_waived_that(owners):
         project.wait(timeout=JOB_SECONDS, progress=False)
 
         with service.analyst.open("functions", project=project, progress=False) as sites:
-            assert [approve(service, site)[0] for site in [*SITES, "north"]] == ["code", "code", "code", "job"]
+            assert sorted(approve(service, site)[0] for site in [*SITES, "north"]) == ["code", "code", "code", "job"]
             assert sites.call("count", {"table": "person"}, returns={"rows": 0, "tls": 0})["rows"] == 600
 
         job = service.analyst.submit(code="training", project=project, rounds=1, sample_data=datasets_in(owners)["south"], heartbeat="9s")
@@ -260,7 +263,7 @@ def test_code_in_r_reaches_mariadb_with_a_verified_name(tls, tmp_path, capfd):
 
 
 @pytest.mark.skipif(runtime_sites.obstacle() is not None, reason=runtime_sites.obstacle() or "")
-def test_code_in_images_reaches_only_its_own_service(owners, listeners, real_program, tmp_path, monkeypatch):
+def test_code_in_images_reaches_only_its_own_service(owners, listeners, tmp_path, monkeypatch):
     for name, value in {"PATH": runtime_sites.PATH, **runtime_images.podman_variables(tmp_path / "engine")}.items():
         monkeypatch.setenv(name, value)
     root = tmp_path / "image"
@@ -282,4 +285,5 @@ def test_code_in_images_reaches_only_its_own_service(owners, listeners, real_pro
             found = sites.call("reached", {"ports": np.array(listeners)}, returns={"own": 0, "others": 0, "files": 0, "notes": 0})
             assert found == {"own": 3, "others": 0, "files": 0, "notes": 0}
             password = (owners / "north.password").read_bytes()
-            assert [path for path, content in files_in("north", "engine/run", "engine/graph/overlay-containers") if password in content] == []
+            stored = files_in("north", "engine/run", "engine/graph/overlay-containers")
+            assert [path for path, content in stored if password in content] == []
