@@ -51,7 +51,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             FitsProject = survey is { Sites.IsHarmless: true, CloseCohort: null, MayProbe: false },
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
-        request = survey.Sites.AddTo(request, job.Sites);
+        request = survey.Sites.AddTo(ServiceReview.AddTo(request, job.Data.Service), job.Sites);
         return survey.CloseCohort is { } close ? request.With(close) : request;
     }
 
@@ -72,11 +72,6 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
     private IEnumerable<string> Details(JobOffer offer, Survey survey)
     {
-        foreach (string line in job.Data.Service is { } service ? ServiceReview.LinesOf(service) : [])
-        {
-            yield return line;
-        }
-
         if (Request.Released is not [])
         {
             yield return $"Released functions: {string.Join(", ", Request.Released)}. You can read each of their tables afterwards.";
@@ -116,8 +111,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
     private Survey Read(CancellationToken cancellation)
     {
-        string uncounted = job.Data.Service is null ? "The whole dataset, whose persons nobody counts" : ServiceReview.Persons;
-        var survey = new Survey(uncounted, new SiteComparison(Summary: "", Details: []));
+        var survey = new Survey("The whole dataset, whose persons nobody counts", new SiteComparison(Summary: "", Details: []));
         try
         {
             survey = survey with { Sites = SiteComparison.Of(job) };

@@ -7,7 +7,7 @@ namespace DemoFl.Hosting.Code;
 internal static class ServiceReview
 {
     /// <summary>See <see cref="RequestSummary.Persons"/>.</summary>
-    public const string Persons = "A data service, whose persons nobody counts. The account's rights are the limit";
+    private const string Persons = "A data service, whose persons nobody counts. The account's rights are the limit";
 
     public static string[] LinesOf(DataService service)
     {
@@ -21,6 +21,21 @@ internal static class ServiceReview
             "The account's rights are the limit, including any way out that the service has. Use a read-only account that sees only "
                 + "the data that you mean to offer.",
         ];
+    }
+
+    /// <summary>The request for a job, if its dataset is a service.</summary>
+    public static JobRequest AddTo(JobRequest request, DataService? service)
+    {
+        if (service is null)
+        {
+            return request;
+        }
+
+        return request with
+        {
+            Summary = request.Summary! with { Persons = Persons },
+            Reveals = [.. request.Reveals, .. LinesOf(service)],
+        };
     }
 
     /// <summary>The request for a version of code or for a project, if its dataset is a service.</summary>

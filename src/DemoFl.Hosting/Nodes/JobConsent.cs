@@ -94,7 +94,7 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
         }
         else if (NeedsApproval(job))
         {
-            var request = JobRequests.Of(job);
+            var request = Code.ServiceReview.AddTo(JobRequests.Of(job), host.Data.ServiceNamed(job.Dataset));
             var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
             RequireJob(job, request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() });
         }

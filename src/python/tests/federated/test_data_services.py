@@ -22,7 +22,7 @@ from databases import EXAMPLE, PROGRAMS, TLS_NAME, certify, example_module, mari
 
 import demofl
 from harness.service import SITES, Service, finish
-from harness.waiting import JOB_SECONDS
+from harness.waiting import JOB_SECONDS, wait_for
 
 HAS_TOOLS = all(shutil.which(tool, path=PROGRAMS) for tool in ["bwrap", "socat", "openssl", "Rscript", "mariadbd"])
 pytestmark = pytest.mark.skipif(
@@ -198,6 +198,9 @@ def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners
             with pytest.raises(demofl.SiteFunctionError) as failure:
                 sites.call("fail", {"loudly": 1}, returns=0)
             records = [*command_lines(), *(content for _, content in files_in(tmp_path))]
+        Path("doctor.yaml").write_text(json.dumps({"server": service.address, "data": datasets["south"], "code-python": sys.executable}))
+        checked = service.run("doctor", "--config=doctor.yaml")
+        assert "answers at 127.0.0.1" in checked and "runs a function in a sandbox" in checked
         failures = [content.decode() for path, content in files_in(tmp_path) if path.name.startswith("fail")]
 
     records += [content for _, content in files_in(tmp_path)] + [str((requests, failure.value)).encode()]
@@ -239,7 +242,9 @@ def test_each_job_of_a_project_asks_unless_the_owner_has_waived_that(owners):
             assert sites.call("count", {"table": "person"}, returns={"rows": 0, "tls": 0})["rows"] == 600
 
         job = service.analyst.submit(code="training", project=project, rounds=1, sample_data=datasets_in(owners)["south"], heartbeat="9s")
-        assert [approve(service, site)[0] for site in [*SITES, "north"]] == ["code", "code", "code", "job"]
+        requests = [approve(service, site) for site in [*SITES, "north"]]
+        assert [kind for kind, _ in requests] == ["code", "code", "code", "job"]
+        assert "read-only account" in requests[-1][1]
         assert demofl.safetensors.load(finish(job).model_path)["w"] == pytest.approx([2])
 
 
@@ -272,11 +277,14 @@ def test_code_in_images_reaches_only_its_own_service(owners, listeners, tmp_path
         "north": {"python": "python3", "engine": "podman", "image": runtime_images.podman_image(root)},
         "east": {"python": "python3", "engine": "apptainer", "image": runtime_images.apptainer_image(root)},
         "south": {"python": sys.executable}}
+    (root / "usr/bin/socat").unlink()
+    without_socat = {**runtimes["east"], "image": runtime_images.apptainer_image(root.rename("bare").absolute())}
     with Service() as service:
         service.callback(subprocess.run, ["umount", "--quiet", tmp_path / "engine/graph/overlay"], check=False)
         service.start_server()
         for site, runtime in runtimes.items():
             options = [f"--runtimes=default.{key}={value}" for key, value in {**runtime, "env": f"SITE_FOLDER={owners}"}.items()]
+            options += [f"--runtimes=bare.{key}={value}" for key, value in without_socat.items()]
             service.start_node(site, f"--data={datasets_in(owners)[site]}", *options)
         with service.analyst.open("functions", sites=SITES, progress=False) as sites:
             for site in [*SITES, *SITES]:
@@ -287,3 +295,7 @@ def test_code_in_images_reaches_only_its_own_service(owners, listeners, tmp_path
             password = (owners / "north.password").read_bytes()
             stored = files_in("north", "engine/run", "engine/graph/overlay-containers")
             assert [path for path, content in stored if password in content] == []
+
+        with service.analyst.open("functions", sites=SITES, runtime="bare", progress=False):
+            wait_for(lambda: "needs the program socat" in service.processes["north"].errors, "the refusal")
+            assert "pending" not in service.run("approve", "--keys=north", "--json")
