@@ -33,9 +33,9 @@ class Federation(contextlib.ExitStack):
         """The first request is for the code, and the second for the job."""
         for number in ["1", "2"]:
             for name in self._nodes:
-                for options in [["--show", "--wait=5m"], []]:
-                    command = [*PROGRAM, "approve", number, f"--keys={name}", *options]
-                    subprocess.run(command, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+                command = [*PROGRAM, "approve", number, f"--keys={name}"]
+                subprocess.run([*command, "--show", "--wait=5m"], cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+                subprocess.run(command, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
 
     def peak_megabytes(self, name: str) -> float:
         """The peak resident memory of a node, together with its sandbox and the code."""

@@ -31,7 +31,7 @@ def run_on_service(datasets: Dict[str, str], sample: str, folder: Path) -> None:
         sys.exit(f"That is more than {MAX_MEGABYTES} MB.")
 
 
-def main() -> int:
+def main() -> None:
     parser = argparse.ArgumentParser("run", description=__doc__)
     parser.add_argument("--rows", type=int, default=50_000, help="the least number of rows in north's database; default: %(default)s")
     parser.add_argument("--service", action="store_true", help="use a server and separate nodes, and measure north's memory")
@@ -47,8 +47,8 @@ def main() -> int:
             rehearse(datasets, f"service:{files['sample']}")
         for name in HOSPITALS:
             print(f"{name} has {warehouse.export(name, folder):,} rows.", flush=True)
-        return subprocess.run(["Rscript", "check.R", folder, *HOSPITALS]).returncode
+        sys.exit(subprocess.run(["Rscript", "check.R", folder, *HOSPITALS]).returncode)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -38,8 +38,9 @@ class Warehouse(contextlib.ExitStack):
         # PostgreSQL refuses to run as root.
         self._user = "nobody" if os.geteuid() == 0 else None
         copies = {key: shutil.copy(file, self._folder) for key, file in (files or {}).items()}
-        for path in [self._folder, *copies.values()] if self._user else []:
-            shutil.chown(path, self._user)
+        if self._user is not None:
+            for path in [self._folder, *copies.values()]:
+                shutil.chown(path, self._user)
         try:
             self._start({**settings, **copies})
         except BaseException:
@@ -80,7 +81,7 @@ class Warehouse(contextlib.ExitStack):
             connection.autocommit = True
             yield connection.cursor()
 
-    def _start(self, settings: Mapping[str, object]) -> None:
+    def _start(self, settings: Mapping[str, str]) -> None:
         initdb = program("initdb")
         postgres = program("postgres")
         if initdb is None or postgres is None:
@@ -88,7 +89,7 @@ class Warehouse(contextlib.ExitStack):
         options: Dict[str, Any] = {"user": self._user, "cwd": self._folder, "text": True}
         access = ["--username=postgres", "--auth-local=trust", "--auth-host=scram-sha-256"]
         subprocess.run([initdb, "data", *access, "--no-locale", "--no-sync"], stdout=subprocess.DEVNULL, check=True, **options)
-        usual = {"listen_addresses": "127.0.0.1", "port": self.port, "unix_socket_directories": self._folder, "fsync": "off"}
+        usual = {"listen_addresses": "127.0.0.1", "port": str(self.port), "unix_socket_directories": str(self._folder), "fsync": "off"}
         words = [f"--{key}={value}" for key, value in {**usual, "work_mem": "64MB", **settings}.items()]
         server = self.enter_context(subprocess.Popen([postgres, "-D", "data", *words], stderr=subprocess.PIPE, **options))
         self.callback(server.send_signal, signal.SIGINT)
