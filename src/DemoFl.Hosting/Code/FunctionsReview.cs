@@ -51,7 +51,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             FitsProject = survey is { Sites.IsHarmless: true, CloseCohort: null, MayProbe: false },
             Guarantee = new OwnerGuarantee(host, job.Site, offer).OfJob(),
         };
-        request = survey.Sites.AddTo(request, job.Sites);
+        request = survey.Sites.AddTo(ServiceReview.AddTo(request, job.Data.Service), job.Sites);
         return survey.CloseCohort is { } close ? request.With(close) : request;
     }
 

@@ -57,6 +57,7 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
         try
         {
             await CheckAsync(limit.Token);
+            await ServiceForwarder.RequireProgramAsync(settings, limit.Token);
             _hasPassed = true;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)

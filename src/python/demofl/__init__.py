@@ -30,6 +30,7 @@ from .driver import Sites, open
 from .diagnostics import Diagnostic
 from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
 from .scores import Scores
+from .site_service import DataService, data_service
 from .site_table import table
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
@@ -41,7 +42,7 @@ __all__ = [
     "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
     "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of",
     "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees",
-    "unchecked",
+    "unchecked", "DataService", "data_service",
 ]
 
 
