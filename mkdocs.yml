@@ -56,6 +56,7 @@ nav:
       - guides/tables.md
       - guides/schemas.md
       - guides/projects.md
+      - guides/kept-data.md
       - guides/plans.md
       - guides/expressions.md
       - guides/statistics.md

@@ -16,4 +16,7 @@ public sealed record TableOptions(
 {
     /// <summary>The column by which a draft or check counts persons.</summary>
     internal PersonChoice Person { get; init; } = PersonChoice.Undecided;
+
+    /// <summary>A node's kept columns. Null outside a node, where the file has such a column like any other.</summary>
+    internal IKeptColumns? Kept { get; init; }
 }

@@ -73,6 +73,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             FindingWords.Others(findings),
             failing == 0 ? "" : $"{PlanWords.Count(failing, "question")} will probably fail.",
             earlier is null ? "" : "You approved an earlier version.",
+            UsesKeptColumns(version) ? "It uses columns that the project's code has computed, which can hold any value." : "",
         ];
         var summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
         {
@@ -153,6 +154,12 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             PassedAt = null,
             Concerns = _plan.Project is null ? null : FindingWords.Concerns(added),
         };
+    }
+
+    private bool UsesKeptColumns(TableVersion version)
+    {
+        var fields = SchemaOf(_plan).Fields;
+        return version.Fields.Any(field => fields[field].KeptBy is not null);
     }
 
     private string CauseOfNewFindings() =>

@@ -30,6 +30,12 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
         return hasCohort ? filter : $"{whole.AsOperand} and {ExpressionParser.Parse(filter).AsOperand}";
     }
 
+    /// <summary>Null unless a kept column could be taken for one of the table's, in a cohort's filter or by an owner.</summary>
+    public static string? ObjectionToKeptName(TableSchema schema, string name) =>
+        schema.Fields.Any(field => field.KeptBy is null && NameKey.Of(field.Name) == NameKey.Of(name))
+            ? $"the kept column '{name}' is named like a column of the table; give it another name"
+            : null;
+
     /// <summary>Null if the project has these fields, and reads each in the same way. A job's schema may have fewer.</summary>
     public string? ObjectionToColumns(TableSchema schema, IEnumerable<int> fields)
     {
@@ -46,6 +52,17 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
 
         foreach (var field in fields.Select(index => schema.Fields[index]))
         {
+            if (field.KeptBy is not null)
+            {
+                string? ofKept = scope.KeptColumns == 0 ? $"the project has no kept columns here; do without '{field.Name}'" : null;
+                if ((ofKept ?? ObjectionToKeptName(approved, field.Name)) is { } objection)
+                {
+                    return objection;
+                }
+
+                continue;
+            }
+
             if (!scope.Columns.Contains(field.Name))
             {
                 return $"the project does not have the column '{field.Name}' here; do without it, or set a schema that lacks it";
@@ -74,6 +91,11 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
 
         // The cohort is bound without the job's derived columns, one of which could take the name of a column that its schema lacks.
         var needed = ConditionsOf(new ExpressionScope(schema), cohort);
+        if (new RowFilter(cohort, schema).Condition.Fields.Any(field => schema.Fields[field].KeptBy is not null))
+        {
+            return "a kept column has a name that the project's cohort uses; give it another name";
+        }
+
         var withDerived = new ExpressionScope(schema);
         if (derive is not null)
         {

@@ -25,6 +25,7 @@ internal static class ProjectWords
         [
             .. Section("The project's terms:", Terms(terms, scope).Append(Limits(scope))),
             .. Section("What runs without asking you:", Unasked(terms, scope)),
+            .. Section("What its code stores at your site:", Stored(scope)),
             .. Section("What still waits for you:", Asked(scope)),
             .. Section("What you trust:", Trusted),
         ];
@@ -54,6 +55,11 @@ internal static class ProjectWords
         if (scope.Work.Contains(ProjectWork.Functions))
         {
             yield return $"free numbers and formulas as arguments: {(scope.FreeArguments ? "yes" : "no")}";
+        }
+
+        if (terms.Scope.HasWorkspace)
+        {
+            yield return $"stored at your site: up to {Bytes.Show(scope.Workspace)} of files, and {scope.KeptColumns:N0} kept columns";
         }
     }
 
@@ -169,6 +175,27 @@ internal static class ProjectWords
         if (scope.Work.Contains(ProjectWork.Functions) && scope.Limits.ReleasedRows > 0)
         {
             yield return $"Released functions, whose tables leave your site unmasked: {scope.Limits.ReleasedRows:N0} rows in all.";
+        }
+    }
+
+    private static IEnumerable<string> Stored(ProjectScope scope)
+    {
+        if (scope.Workspace > 0)
+        {
+            yield return "Files, which can hold your patients' data. They are unreviewed input to the project's later code. If your data "
+                + "changes, or you revoke code that has written them, they are blocked until you accept or empty them.";
+        }
+
+        if (scope.KeptColumns > 0)
+        {
+            yield return "Kept columns, which the project's studies and training can use. Code can put any value into them, so the "
+                + "rules on small cells do not protect them. Such an answer counts towards the limits on calls and numbers.";
+        }
+
+        if (scope.HasWorkspace)
+        {
+            yield return $"Your node sends none of this, shows it to no other project, and removes it {ProjectScope.WorkspaceDays} days "
+                + "after the project's end. You can empty it at any time, and withdrawing a column does so too.";
         }
     }
 

@@ -86,6 +86,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             ("POST", "/api/leave") => LeaveAsync(http, steward),
             ("POST", "/api/narrow") => ProjectsFor(steward).NarrowAsync(http),
             ("POST", "/api/end") => ProjectsFor(steward).EndAsync(http),
+            ("POST", "/api/empty") => ProjectsFor(steward).EmptyAsync(http),
             ("GET", "/api/projects") => ProjectsFor(steward).ListAsync(http),
             ("GET", "/api/decisions") => WriteAsync([_log.Decisions()]),
             ("GET", "/api/sent") => WriteAsync([

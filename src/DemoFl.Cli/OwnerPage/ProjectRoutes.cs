@@ -51,7 +51,11 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
     }
 
     /// <summary>Ends every version of the name, because one that stayed approved would let the analyst continue.</summary>
-    public async Task EndAsync(HttpContext http)
+    public Task EndAsync(HttpContext http) => ActAsync(http, found => Array.ForEach(OpenVersionsOf(found), version => version.End()));
+
+    public Task EmptyAsync(HttpContext http) => ActAsync(http, found => found.EmptyWorkspace());
+
+    private async Task ActAsync(HttpContext http, Action<StewardedProject> act)
     {
         var call = await JsonSerializer.DeserializeAsync(http.Request.Body, Json.EndCall, http.RequestAborted) ?? throw new JsonException();
         if (Find(call.Digest) is not { } found)
@@ -60,7 +64,7 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
             return;
         }
 
-        Array.ForEach(OpenVersionsOf(found), version => version.End());
+        act(found);
         decisions.Collect();
     }
 

@@ -35,6 +35,9 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
 
     public required Panel Findings { get; init; }
 
+    /// <summary>The content of its workspace in words; null if it stores nothing at the sites.</summary>
+    public required string? Workspace { get; init; }
+
     public static ProjectView Of(StewardedProject stewarded, DateTimeOffset now)
     {
         var (shown, project) = stewarded;
@@ -46,6 +49,7 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
             Terms = [.. TermsOf(project)],
             Limits = [.. LimitsOf(project, used)],
             Problem = problem,
+            Workspace = stewarded.ReadWorkspace()?.Describe(project.Scope),
             Findings = Panel.Read("Findings that have passed unasked", AboutFindings, () =>
                 project.ReadFindings().Select(EntryOf).Reverse()
             ),

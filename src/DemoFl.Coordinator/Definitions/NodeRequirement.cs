@@ -18,6 +18,11 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
             yield return new(Capabilities.Projects, "PROJECTS_UNKNOWN", "belongs to a project") { IsOnlyForParties = true };
         }
 
+        if (Privacy.ProjectTerms.Find(job.Description.Project) is { Scope.HasWorkspace: true })
+        {
+            yield return new(Capabilities.Workspaces, "WORKSPACES_UNKNOWN", "stores files or columns at the sites") { IsOnlyForParties = true };
+        }
+
         foreach (var requirement in definition.Task.Requirements)
         {
             yield return requirement;

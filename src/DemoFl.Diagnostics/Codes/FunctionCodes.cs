@@ -68,6 +68,23 @@ internal static class FunctionCodes
         "Assign in one step, as in `table[\"x\"] = table[\"x\"].fillna(0)`."
     );
 
+    public static readonly DiagnosticCode KeptColumns = new(
+        "kept-columns",
+        Analyst,
+        "The job uses columns that site functions have computed. The rules on small cells do not cover them, so it counts as code.",
+        "Allow for one call and the round's numbers in the project's `max-calls` and `max-numbers`, for each round of such a job."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
+    public static readonly DiagnosticCode WorkspaceNotRemoved = new(
+        "workspace-not-removed",
+        Owner,
+        "The node cannot check or remove a project's workspace, so patients' data may stay on its disk for too long.",
+        "Empty it with `demofl node project NAME --empty-workspace`, or delete the named folder."
+    );
+
     public static readonly DiagnosticCode ChecksIncomplete = new(
         "checks-incomplete",
         Analyst,

@@ -85,10 +85,11 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
         var code = CodeOf(offer);
         string? path = code is null ? null : host.Data.PathForCode(SpecOf(offer));
         var settings = path is null ? host.Data.Code : RuntimeOf(offer).CodeFor(host.Owner, path, showsData: request.Schema is null);
+        var kept = consent.Projects.Workspaces.ColumnsOf(offer);
         var data = new SiteData
         {
             Handover = HandoverOf(request),
-            Source = () => datasets.Find(offer.Dataset)!.ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource(),
+            Source = () => datasets.Find(offer.Dataset)!.With(kept).ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource(),
             LastWrite = () => datasets.Find(offer.Dataset)!.LastWrite(),
             Offered = request.Schema is null ? path : null,
             Hidden = settings.Hidden,
@@ -105,6 +106,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
             KeepsBook = host.KeepsBook,
             OwnFunctions = host.OwnFunctions,
             Rehearsal = host.Rehearsal,
+            Workspace = consent.Projects.Workspaces.ForCode(offer, path),
         };
     }
 

@@ -26,7 +26,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     public ProjectConsent? Project => consent.Projects.Of(job.Offer);
 
-    public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = ReadNote };
+    public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = ReadNote, Workspace = job.Workspace };
 
     public string[] Disclosures => _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(job.Offer)))?.Job!.Disclosures ?? [];
 

@@ -94,10 +94,10 @@ internal static partial class MarkedSource
     [GeneratedRegex(@"""""""(?s:.*?)""""""|'''(?s:.*?)'''|""([^""\\\n]|\\.)*""|'([^'\\\n]|\\.)*'|#.*", Linear)]
     private static partial Regex TextOrComment();
 
-    [GeneratedRegex(@"@(\w+\.)?(summed|released)\b(?s:.*?)\bdef\s+(?<name>\w+)\s*\(", Linear)]
+    [GeneratedRegex(@"@(\w+\.)?(summed|released|kept)\b(?s:.*?)\bdef\s+(?<name>\w+)\s*\(", Linear)]
     private static partial Regex Decorated();
 
-    [GeneratedRegex(@"(?<name>[\w.]+)\s*(<-|=)\s*(\w+(\.|::))?(summed|released)\s*\(", Linear)]
+    [GeneratedRegex(@"(?<name>[\w.]+)\s*(<-|=)\s*(\w+(\.|::))?(summed|released|kept)\s*\(", Linear)]
     private static partial Regex Assigned();
 
     [GeneratedRegex(@"\A\s*(fun\s*=\s*)?(function|\\)\s*\(", Linear)]

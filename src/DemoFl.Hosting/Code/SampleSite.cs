@@ -9,8 +9,15 @@ namespace DemoFl.Hosting.Code;
 internal sealed class SampleSite : ISampleSite, IAsyncDisposable
 {
     private readonly FunctionsProcess _process;
+    private readonly string _workspace;
 
-    private SampleSite(FunctionsProcess process) => _process = process;
+    private SampleSite(FunctionsProcess process, string workspace)
+    {
+        _process = process;
+        _workspace = workspace;
+    }
+
+    public bool HasFiles => Directory.EnumerateFileSystemEntries(_workspace).Any();
 
     /// <inheritdoc cref="FunctionsProcess.Functions"/>
     public IReadOnlyList<MarkedFunction> Functions => _process.Functions;
@@ -33,26 +40,34 @@ internal sealed class SampleSite : ISampleSite, IAsyncDisposable
     )
     {
         string? data = path is null ? null : DataSettings.RequireCodeData(Path.GetFullPath(path));
-        var process = new FunctionsProcess(code, await CodeRehearsal.CompleteAsync(settings, cancellation))
+        settings = await CodeRehearsal.CompleteAsync(settings, cancellation);
+        string workspace = Directory.CreateTempSubdirectory("demofl.").FullName;
+        var process = new FunctionsProcess(code, settings)
         {
             Table = table,
             Data = data,
             Output = output,
             IsSample = true,
+            Workspace = () => workspace,
         };
+        var site = new SampleSite(process, workspace);
         try
         {
             await process.StartAsync(cancellation);
-            return new SampleSite(process);
+            return site;
         }
         catch
         {
-            await process.DisposeAsync();
+            await site.DisposeAsync();
             throw;
         }
     }
 
     public Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation) => _process.RunAsync(run, cancellation);
 
-    public ValueTask DisposeAsync() => _process.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _process.DisposeAsync();
+        CodeFolders.Remove(_workspace);
+    }
 }

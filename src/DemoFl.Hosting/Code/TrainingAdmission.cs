@@ -50,7 +50,9 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var code = CodeAdmission.ArchiveOf(host.Name, offer);
         try
         {
-            var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer, sitePlace) : null;
+            var kept = consent.Projects.Workspaces.ColumnsOf(offer);
+            var workspace = consent.Projects.Workspaces.ForCode(offer, data);
+            var table = TrainingTable.IsIn(offer) ? new TrainingTable(host, offer, sitePlace) { Kept = kept } : null;
             var settings = CodeAdmission.InRuntime(host, offer).CodeFor(host.Owner, data, showsData: table is null);
             var terms = TermsOf(offer, code, data, table, settings);
             var site = new CodeSite(settings, data, terms.Folder.FullName)
@@ -58,8 +60,9 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
                 Threads = host.Data.Threads,
                 Table = table is null ? null : table.Read,
                 EarlierState = StateOfStart(offer, terms.Folder),
+                Workspace = workspace,
             };
-            return new CodeRun(offer, terms, site, PermitOf, logging.CreateLogger<ExternalTrainer>(), host.Clock);
+            return new CodeRun(offer, terms, site, run => PermitOf(run, workspace), logging.CreateLogger<ExternalTrainer>(), host.Clock);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -78,7 +81,10 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
 
         var store = new CodeStore(host.Owner.State, data);
         string ofTable = table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}";
-        var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash, ofTable);
+
+        // The state may hold copies from a workspace, so only that project's jobs continue it.
+        string ofProject = consent.Projects.Of(offer) is { Terms.Scope.HasWorkspace: true } project ? $".{project.Id}" : "";
+        var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash + ofProject, ofTable);
         return new TrainingTerms(host.Name, code, store, request, folder)
         {
             CompareTable = table is null ? null : table.Log.CompareAgain,
@@ -86,10 +92,10 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         };
     }
 
-    private CodePermit PermitOf(CodeRun run)
+    private CodePermit PermitOf(CodeRun run, CodeWorkspace? workspace)
     {
         var terms = run.Terms;
-        return new CodePermit(IsApproved, LogStart);
+        return new CodePermit(IsApproved, LogStart) { Workspace = workspace };
 
         bool IsApproved() => !IsStopped() && terms.Store.Approves(terms.Request) && consent.Allows(run.Offer);
 

@@ -29,6 +29,8 @@ internal sealed class TrainingTable
 
     public TrainingCodeLog Log { get; }
 
+    public required Tables.IKeptColumns Kept { get; init; }
+
     private string? Where => _terms.Where;
 
     /// <summary>Whether a job with code asks for a table. An evaluation announces its own request in the same field.</summary>
@@ -61,7 +63,8 @@ internal sealed class TrainingTable
         HandedTable table;
         try
         {
-            var source = _host.Data.SourceFor(_host.Owner, _offer.Dataset ?? DataSettings.Unnamed)!.TableOf(party: 0);
+            var dataset = _host.Data.SourceFor(_host.Owner, _offer.Dataset ?? DataSettings.Unnamed)! with { Kept = Kept };
+            var source = dataset.TableOf(party: 0);
             table = _handover.Read(source with { KeepsBook = _host.KeepsBook }, cancellation);
         }
         catch (NoAnswerException barred)

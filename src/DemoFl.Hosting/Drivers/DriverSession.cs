@@ -19,6 +19,7 @@ internal sealed class DriverSession : IAsyncDisposable
 
     /// <summary>The reason for which no call can be answered, which the server would only report as a wait.</summary>
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly KeptCalls _kept = new();
     private Rehearsal? _rehearsal;
     private SampleFunctions _sample = new();
     private CodeEdits? _edits;
@@ -119,7 +120,7 @@ internal sealed class DriverSession : IAsyncDisposable
             _following = FollowAsync();
         }
 
-        return result;
+        return call.Layout is KeptLayout kept ? result with { Value = _kept.SchemaAfter(_sample, kept, result.Value) } : result;
     }
 
     /// <inheritdoc cref="DrivenJob.SkipStoredAsync"/>
@@ -268,6 +269,11 @@ internal sealed class DriverSession : IAsyncDisposable
             string known = string.Join(", ", Functions.Select(other => other.Name));
             string text = $"The job has no site function '{TextTable.Printable(function)}'. Mark it, or call one of these: {known}.";
             throw new SampleFailedException(CallFault.UnknownFunction, text);
+        }
+
+        if (mark is { IsKept: true })
+        {
+            return await KeptCalls.LayoutAsync(_sample, request, cancel);
         }
 
         bool isReleased = IsReleased(function);

@@ -25,12 +25,16 @@ internal sealed class SampleFunctions : IAsyncDisposable
     private bool _hasRows;
     private string[] _withheld = [];
     private TimeSpan _deadline;
+    private int _rows;
 
     /// <summary>The marked functions; null if this machine cannot run them.</summary>
     public IReadOnlyList<MarkedFunction>? Marks { get; private set; }
 
     /// <summary>The reason for which there are no <see cref="Marks"/>, without a full stop.</summary>
     public string Obstacle { get; private set; } = "neither the job's code nor its functions were given";
+
+    /// <summary>The text of the job's schema; null if it has none, or this machine has no functions.</summary>
+    public string? Schema { get; private set; }
 
     /// <summary>The sample in words.</summary>
     public string Name => _folder is null ? "the sample" : "rows drawn from the schema";
@@ -112,9 +116,19 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
         var run = new SampleRun(request.Function, isReleased, ArgumentsOf(request));
         var result = await RunAsync(run, cancel);
-        var layout = ResultLayout.Of(result.Value, maxRows);
-
         var mark = Marks!.First(known => known.Name == request.Function);
+        if (mark.IsKept)
+        {
+            return KeptLayoutOf(run.Function, result.Value);
+        }
+
+        var layout = ResultLayout.Of(result.Value, maxRows);
+        if (_functions.HasFiles)
+        {
+            // The checks would take the files of all rows for those of a part, and then overwrite them.
+            return layout;
+        }
+
         var facts = new CallFacts(mark, FollowsOthers: _runs > 1, HasSiteArguments: request.SiteArguments is not null);
         await _checks!.RunAsync(run with { Labels = (layout as SummedLayout)?.Labels }, result, facts, cancel);
         return layout;
@@ -181,6 +195,20 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
+    private KeptLayout KeptLayoutOf(string function, CallValue? result)
+    {
+        var layout = new KeptLayout(result);
+        try
+        {
+            layout.ColumnsOf(result, _rows);
+            return layout;
+        }
+        catch (CallFaultException e)
+        {
+            throw Failure(function, e.Fault, e.Detail);
+        }
+    }
+
     /// <summary>Null if the job has no schema.</summary>
     private HandedTable? ReadTable(FunctionsRequest request, string? path)
     {
@@ -203,6 +231,8 @@ internal sealed class SampleFunctions : IAsyncDisposable
         _deadline = request.CallDeadline;
         _withheld = request.Schema is null ? [] : new TableHandover(request).WithheldNames;
         var table = ReadTable(request, options.Sample);
+        _rows = table?.Value.Rows ?? 0;
+        Schema = request.Schema;
         string? path = table is null ? options.Sample : null;
         var splits = table is null ? [] : SampleSplit.Of(table, request);
         if (options.Functions is { } own)

@@ -27,6 +27,9 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     /// <summary>The names of this process's parties; without them, the data names a party's draw log.</summary>
     public IReadOnlyList<string> Parties { get; init; } = [];
 
+    /// <summary>The kept columns of the job that reads.</summary>
+    public Tables.IKeptColumns Kept { get; init; } = Tables.NoKeptColumns.Instance;
+
     public bool IsTable => Datasets.IsTable(Spec);
 
     /// <summary>The file or folder; null for synthetic data.</summary>
@@ -35,7 +38,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     /// <summary>The examples of each party, with the job's columns if it names any.</summary>
     public TrainTest[] Load(int parties, JobTerms? job, bool keepsBook = false)
     {
-        var limits = IsTable && job is not null ? Limits with { Job = ReadFor(job, keepsBook) } : Limits;
+        var limits = IsTable && job is not null ? Limits with { Job = ReadFor(job, keepsBook), Kept = Kept } : Limits;
         var parts = Split();
         Processes.ManagedHeap.Compact();
         return parts;
@@ -73,7 +76,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
 
     /// <exception cref="NoAnswerException">The data is no table.</exception>
     public OwnerTableSource TableOf(int party) =>
-        Datasets.TableOf(Spec, Limits) with
+        Datasets.TableOf(Spec, Limits with { Kept = Kept }) with
         {
             Parts = Partition.Parts,
             Part = Partition.PartOf(party),

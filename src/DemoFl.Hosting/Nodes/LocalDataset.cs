@@ -35,6 +35,13 @@ internal sealed class LocalDataset : NodeDataset
         _loaded = isForOneJob || source.Place is null ? loaded : null;
     }
 
+    private LocalDataset(LocalDataset table, Tables.IKeptColumns kept)
+    {
+        _source = table._source with { Kept = kept };
+        _parties = table._parties;
+        _turns = table._turns;
+    }
+
     public static PartyDataset View(DataSource source, int party, int minRows, bool keepsBook)
     {
         var columns = new ConcurrentDictionary<string, double[]>();
@@ -85,6 +92,9 @@ internal sealed class LocalDataset : NodeDataset
 
     public override TableLog? TableLogOf(int party) =>
         _source is { IsTable: true, Place: { } table } ? new TableLog(table, _source.BookOf(party)) : null;
+
+    public override NodeDataset With(Tables.IKeptColumns kept) =>
+        _source.IsTable && kept != _source.Kept ? new LocalDataset(this, kept) : this;
 
     public override DateTime? LastWrite() => _source.LastWrite();
 

@@ -21,6 +21,9 @@ internal abstract class NodeDataset
     /// <inheritdoc cref="DataSource.LastWrite"/>
     public virtual DateTime? LastWrite() => null;
 
+    /// <summary>The dataset for a job that may read these kept columns.</summary>
+    public virtual NodeDataset With(Tables.IKeptColumns kept) => this;
+
     /// <summary>The table file and a party's disclosure log for it; null if the data is no table.</summary>
     public abstract TableLog? TableLogOf(int party);
 }

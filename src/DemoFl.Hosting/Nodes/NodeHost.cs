@@ -174,6 +174,7 @@ internal sealed partial record NodeHost(
         {
             await JobCode.CodeRuntimes.RemoveLeftoversAsync([Data.Code, .. Data.Runtimes]);
             JobCode.CodeScratch.RemoveLeftovers(Owner.State);
+            await using var sweep = new Projects.WorkspaceSweep(Owner.State, Clock ?? TimeProvider.System).Start();
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var shared = new SharedByParties(connections, group, incarnation, datasets)
             {

@@ -49,7 +49,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             DiagnosticSink.Report(NodeCodes.FinalModelNotSent.Of(Text));
         }
 
-        var dataset = datasets.Find(offer.Dataset) ?? throw MissingDataset(offer.Dataset);
+        var dataset = DatasetOf(offer);
         var lastWriteAtOpening = dataset.LastWrite();
         Consent.Projects.Reopen(offer);
         var budget = host.Owner.Budget;
@@ -215,7 +215,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     private void RequireCodeAndJob(JobOffer offer, CodeRun? code)
     {
-        var dataset = datasets.Find(offer.Dataset)!;
+        var dataset = DatasetOf(offer);
         if (code is not null)
         {
             Consent.RequireCode(code);
@@ -258,6 +258,9 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var dataset = datasets.Find(offer.Dataset)!;
         return OpenSitePlace(dataset, offer, CreateLog(dataset, offer))!;
     }
+
+    private NodeDataset DatasetOf(JobOffer offer) =>
+        datasets.Find(offer.Dataset)?.With(Consent.Projects.Workspaces.ColumnsOf(offer)) ?? throw MissingDataset(offer.Dataset);
 
     private Node.NodeRefusedException MissingDataset(string? name)
     {

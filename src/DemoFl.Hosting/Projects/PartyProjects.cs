@@ -35,6 +35,8 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
 
     public ProjectReports Reports { get; } = new(host.Owner.State, host.NameOf(party), host.Clock ?? TimeProvider.System);
 
+    public PartyWorkspaces Workspaces => LazyInitializer.EnsureInitialized(ref field, () => new PartyWorkspaces(host, this, party));
+
     private TimeProvider Clock => host.Clock ?? TimeProvider.System;
 
     /// <summary>The job's project, which the owner need not have approved; null if it has none.</summary>
@@ -83,6 +85,8 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
                 RequireKnownVersion(offer, project, table);
                 KeepForTraining(offer, table);
             }
+
+            Workspaces.RequireToJoin(offer, consent, datasets.Find(offer.Dataset)!.TableLogOf(party)?.Table ?? _name);
         }
         catch (NoAnswerException refusal)
         {
@@ -157,6 +161,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             throw new NoAnswerException("the round has a party that is not among the project's sites");
         }
 
+        Workspaces.Release(offer, order, answer);
         var book = OwnerBook.Open(project.Place.Book);
         var job = JobOf(offer);
         if (project.Terms.Schema is not null && !job.IsProposal)
@@ -195,7 +200,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         }
     }
 
-    private static ProjectJob JobOf(JobOffer offer)
+    public static ProjectJob JobOf(JobOffer offer)
     {
         var terms = offer.Terms;
         int leaders = terms.Delivery.HasLeaders ? terms.Leaders : 0;

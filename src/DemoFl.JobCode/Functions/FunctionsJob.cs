@@ -51,6 +51,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                 Threads = job.Threads,
                 Output = job.Rehearsal,
                 Starting = Permit.BeforeStart,
+                Workspace = job.OpenWorkspace,
             };
             _idle = job.Settings.Slurm is { } slurm ? new IdleWatch(slurm.Idle, Release, TimeProvider.System) : null;
         }
@@ -180,6 +181,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 
             var sent = call.ArgumentsFor(_job.Site);
             var arguments = _check?.Apply(call.Function, sent) ?? sent;
+            KeepingCall.Of(_job, call)?.RequireAllowed();
             Enter(_account, order, abandon);
             _account.Charge(call, arguments, Offer.Brief.Author, ChargeProject);
             return await ComputeAsync(_account, call, arguments, order.Participants.Length, abandon);
@@ -213,6 +215,14 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         try
         {
             var result = await CallUninterruptedAsync(call, arguments, stop);
+            _job.Workspace?.Require();
+            if (KeepingCall.Of(_job, call) is { } keeping)
+            {
+                Permit.Require();
+                RequireUnchanged(account.Job!, stop);
+                result = keeping.Store(result, account.Job!.Data, stop);
+            }
+
             call.Layout.Check(result, sites);
             if (result is TableValue { Rows: var rows } && rows > Request.ReleasedRows)
             {

@@ -55,6 +55,9 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     /// <summary>Receives the functions' output and faults if the node's user owns the job; otherwise null.</summary>
     public Action<string>? Rehearsal { get; init; }
 
+    /// <summary>Null unless the job's project has files or kept columns.</summary>
+    public CodeWorkspace? Workspace { get; init; }
+
     /// <summary>The names of the job's sites as the server states them; empty if it takes any.</summary>
     public string[] Sites => QueueKeys.SitesIn(SettingOf(QueueKeys.Sites));
 
@@ -99,6 +102,11 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     /// <summary>The job on this cohort, for the disclosure log; null if the node keeps none.</summary>
     public CodeAnswers? AnswersOn(HandedTable? table) =>
         KeepsBook && table is not null && SitePlace() is { } place ? new CodeAnswers(place, Text, table.Sketch.Value, MinRows) : null;
+
+    /// <summary>The folder of the code's workspace, or null. A rehearsal's lasts as long as its job.</summary>
+    /// <inheritdoc cref="CodeWorkspace.OpenFiles" path="/exception"/>
+    public string? OpenWorkspace() =>
+        Rehearsal is null ? Workspace?.OpenFiles() : Directory.CreateDirectory(Path.Combine(Results, "workspace")).FullName;
 
     public LoggedJob ToLog(string data) =>
         new()

@@ -56,6 +56,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <summary>Called after all checks, just before the code starts. An exception prevents that.</summary>
     public Action Starting { get; init; } = () => { };
 
+    /// <summary>Opens the folder of the code's workspace at each start; it returns null if there is none.</summary>
+    public Func<string?> Workspace { get; init; } = () => null;
+
     /// <summary>Whether the data is the analyst's own sample, on which the runner looks for mistakes that raise no error.</summary>
     public bool IsSample { get; init; }
 
@@ -78,7 +81,11 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     public string[] Lines => Array.FindAll(_process?.Lines ?? [], line => line != ReplyLine);
 
     /// <summary>Bounds the next replies by what this call's layout can hold.</summary>
-    public void Expect(FunctionCall call) => _maxReplyBytes = ReplyBytesFor(call.Layout.Numbers, call.Content.Length);
+    public void Expect(FunctionCall call)
+    {
+        long numbers = call.Layout is KeptLayout kept ? (long)kept.Columns.Length * Table!.Rows : call.Layout.Numbers;
+        _maxReplyBytes = ReplyBytesFor(numbers, call.Content.Length);
+    }
 
     /// <summary>Starts the process and loads the code, unless it runs.</summary>
     /// <exception cref="CodeException">The interpreter, a package or the sandbox is missing.</exception>
@@ -113,6 +120,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
         var (runtime, command) = await runner.PrepareAsync(code, cancellation);
         _exchange = runner.Exchange;
         Versions = runner.Versions;
+        CodeWorkspace.Mount(Workspace(), runtime, command.Variables);
         Starting();
         _process = runtime.Start(command with { OnLine = OnLine });
         _runtime = runtime;
@@ -129,12 +137,12 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     )
     {
         await StartAsync(cancellation);
-        var request = RunnerMessages.Call(Site, function, isReleased, arguments, labels);
+        var request = AsMarked(RunnerMessages.Call(Site, function, isReleased, arguments, labels));
         var result = await AskAsync(request, _maxReplyBytes, reply => reply["result"], cancellation);
 
         // The owner has reviewed the mark's max_rows, and a call's layout may state more.
         int maxRows = Functions.FirstOrDefault(marked => marked.Name == function)?.MaxRows ?? 0;
-        return result is TableValue table && table.Rows > maxRows
+        return isReleased && result is TableValue table && table.Rows > maxRows
             ? throw new CallFaultException(CallFault.TooManyRows, $"the table has {table.Rows} rows, and max_rows is {maxRows}")
             : result;
     }
@@ -145,7 +153,7 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     {
         await StartAsync(cancellation);
         var watch = Stopwatch.StartNew();
-        return await AskAsync(RunnerMessages.Run(run), _maxReplyBytes, Read, cancellation);
+        return await AskAsync(AsMarked(RunnerMessages.Run(run)), _maxReplyBytes, Read, cancellation);
 
         SampleResult Read(MapValue reply)
         {
@@ -165,6 +173,8 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
 
     /// <summary>A released text has 68 bytes and counts as eight numbers. R returns labels as text, which can triple them.</summary>
     private static long ReplyBytesFor(long numbers, long callBytes) => (9 * numbers) + (4 * callBytes) + SpareBytes;
+
+    private MapValue AsMarked(MapValue call) => RunnerMessages.AsMarked(call, Functions);
 
     private async Task LoadAsync(MapValue request, CancellationToken cancellation) =>
         Functions = await AskAsync(request, SpareBytes, RunnerMessages.FunctionsIn, cancellation);

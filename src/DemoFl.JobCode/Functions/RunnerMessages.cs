@@ -8,6 +8,7 @@ internal static class RunnerMessages
     public const string Released = "released";
 
     private const string Summed = "summed";
+    private const string Kept = "kept";
 
     /// <summary>Only a runner of release 7 looks for the last one itself.</summary>
     private static readonly DiagnosticCode[] Warnings =
@@ -38,6 +39,17 @@ internal static class RunnerMessages
             ["arguments"] = arguments,
             ["layout"] = labels,
         };
+
+    /// <summary>Names the kind of a call that is not released. Only its layout decides whether the result is summed or kept.</summary>
+    public static MapValue AsMarked(MapValue call, IEnumerable<MarkedFunction> marks)
+    {
+        if (call.Text("kind") == Summed && marks.Any(mark => mark.IsKept && mark.Name == call.Text("function")))
+        {
+            call.Items["kind"] = new TextValue(Kept);
+        }
+
+        return call;
+    }
 
     public static MapValue Run(SampleRun run)
     {
@@ -86,6 +98,7 @@ internal static class RunnerMessages
         MapValue[] parameters = function["parameters"] is null ? [] : [.. function.List("parameters").Select(CallValue.As<MapValue>)];
         return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows)
         {
+            IsKept = function.Text("kind") == Kept,
             BySite = bySite,
             Parameters = Array.ConvertAll(parameters, RuleOf),
             HasDeclarations = Array.Exists(parameters, parameter => parameter["kind"] is not null),

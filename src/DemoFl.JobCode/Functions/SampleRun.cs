@@ -7,6 +7,9 @@ internal interface ISampleSite
 {
     /// <exception cref="CallFaultException">The function is unknown, or fails.</exception>
     Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation);
+
+    /// <summary>Whether the functions have written to their workspace, so that a result may not follow from the given rows.</summary>
+    bool HasFiles => false;
 }
 
 /// <summary>One run of a function on the analyst's machine: a call's own, or a trial that looks for mistakes.</summary>

@@ -163,6 +163,8 @@ internal static class CodeRuntimes
 
         public string Share(string folder, string target) => folder;
 
+        public string ShareWorkspace(string folder) => folder;
+
         public CodeProcess Start(CodeCommand command) =>
             CodeRuntimes.Start(StartInfo.Of(command.Program, []), command, settings, shared: []);
     }

@@ -24,6 +24,15 @@ internal interface ICodeRuntime
     /// <inheritdoc cref="Show" path="/returns"/>
     string Share(string folder, string target);
 
+    /// <summary>Lets the code read and write a project's workspace, which is large, outlasts the process and has its own quota.</summary>
+    /// <inheritdoc cref="Show" path="/returns"/>
+    /// <exception cref="CodeException">The runtime cannot mount a folder of the node.</exception>
+    string ShareWorkspace(string folder) =>
+        throw new CodeException(
+            "the job's runtime cannot mount the project's workspace; use another runtime, or a project without max-workspace",
+            "the job's runtime cannot mount the project's workspace; offer a sandbox or an image on the node's own machine"
+        );
+
     /// <summary>Starts a process. The owner's environment variables override the command's.</summary>
     CodeProcess Start(CodeCommand command);
 

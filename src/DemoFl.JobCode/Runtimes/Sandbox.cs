@@ -160,6 +160,12 @@ internal sealed class Sandbox : ICodeRuntime
         return target;
     }
 
+    public string ShareWorkspace(string folder)
+    {
+        _arguments.AddRange("--bind", folder, CodeWorkspace.Target);
+        return CodeWorkspace.Target;
+    }
+
     public CodeProcess Start(CodeCommand command) => CodeRuntimes.Start(Command(command.Program), command, Settings, _shared);
 
     public void AddData(string path) => Data = Show(path, CodeRuntimes.TargetOfData(path));

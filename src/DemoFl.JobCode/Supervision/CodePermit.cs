@@ -15,25 +15,22 @@ internal sealed class CodePermit(Func<bool> isApproved, Action logStart)
     /// <summary>Reads the owner's note for the analyst, which may be empty.</summary>
     public Func<string> ReadNote { get; init; } = () => "";
 
-    /// <summary>An approval that cannot be read does not hold.</summary>
-    public bool Holds()
-    {
-        try
-        {
-            return isApproved();
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            return false;
-        }
-    }
+    /// <summary>The job's workspace, which can end the job too; or null.</summary>
+    public CodeWorkspace? Workspace { get; init; }
+
+    public bool Holds() => IsApproved() && Workspace?.Objection() is null;
 
     /// <exception cref="NoAnswerException">An approval is withdrawn, or cannot be read.</exception>
     public void Require()
     {
-        if (!Holds())
+        if (!IsApproved())
         {
             throw new NoAnswerException(DenialNote.AddTo(Withdrawn, ReadNote()));
+        }
+
+        if (Workspace?.Objection() is { } objection)
+        {
+            throw new NoAnswerException(objection);
         }
     }
 
@@ -43,5 +40,18 @@ internal sealed class CodePermit(Func<bool> isApproved, Action logStart)
     {
         Require();
         logStart();
+    }
+
+    /// <summary>An approval that cannot be read does not hold.</summary>
+    private bool IsApproved()
+    {
+        try
+        {
+            return isApproved();
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return false;
+        }
     }
 }

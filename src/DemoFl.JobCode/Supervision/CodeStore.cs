@@ -41,6 +41,9 @@ internal sealed record CodeStore(string State, string Data)
     public bool Approves(OwnerRequest request) =>
         Approvals.Find(request) is { State: RequestState.Approved } stored && stored.Terms == request.Terms && stored.Covers(request);
 
+    /// <summary>Whether the owner approves the code of this hash, under any terms.</summary>
+    public bool ApprovesAny(string hash) => Approvals.All.Any(request => request.State == RequestState.Approved && HashOf(request) == hash);
+
     /// <summary>Stores a version for its review, and deletes those whose requests have lapsed.</summary>
     public void Keep(CodeArchive code)
     {

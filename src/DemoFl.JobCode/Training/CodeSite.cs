@@ -50,6 +50,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <summary>Reads the table that the code gets in place of the data's file, which is then hidden; null to show the file.</summary>
     public Func<CancellationToken, TableValue>? Table { get; init; }
 
+    /// <summary>The workspace of the job's project, or null.</summary>
+    public CodeWorkspace? Workspace { get; init; }
+
     /// <summary>The state folder of an earlier job whose local tensors this one continues, or null.</summary>
     public string? EarlierState { get; set; }
 
@@ -159,6 +162,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         }
 
         variables["DEMOFL_STATE"] = runtime.Share(state, "/job/state");
+        string? files = Rehearsal is null ? Workspace?.OpenFiles() : Directory.CreateDirectory(Path.Combine(folder, "workspace")).FullName;
+        CodeWorkspace.Mount(files, runtime, variables);
         if (WindowFolder is not null)
         {
             variables["DEMOFL_WINDOWS"] = runtime.Share(WindowFolder, "/job/windows");

@@ -125,7 +125,7 @@ internal sealed class CsvSet
         if (BarredColumn(task.Schema, inputsAndTarget, mapping, limits) is { } barred)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
         var person = limits.Job?.Source.Person ?? PersonForReading(task);
-        var (all, filtered, identified) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
+        var (all, filtered, identified) = SchemaExamples.Read(_path, task, mapping, _options with { Kept = limits.Kept }, limits.ForPrivacy, person);
         var rows = identified is null
             ? DrawnSplit(all.Count, persons: null)
             : StableSplit(task, identified, RowSplit.HashesOf(all), limits.Job?.SplitsBook);
@@ -234,7 +234,7 @@ internal sealed class CsvSet
             var mapping = MappingTo(schema);
             if (BarredColumn(schema, fields, mapping, limits) is { } barred)
                 throw new NoAnswerException($"its owner does not let the column '{barred}' be read");
-            return SchemaRows.Open(_path, schema, mapping, _options, [.. fields]);
+            return SchemaRows.Open(_path, schema, mapping, _options with { Kept = limits.Kept }, [.. fields]);
         }
     }
 
@@ -250,7 +250,8 @@ internal sealed class CsvSet
     {
         if (limits.Columns is not { } allowed)
             return null;
-        var names = fields.Select(field => schema.Fields[field].Name);
+        var ofFile = fields.Where(field => limits.Kept is null || schema.Fields[field].KeptBy is null);
+        var names = ofFile.Select(field => schema.Fields[field].Name);
         var columns = names.Select(name => mapping.Of(name).Column ?? name);
         return columns.FirstOrDefault(column => !allowed.Contains(column));
     }

@@ -19,6 +19,9 @@ public sealed record DatasetLimits(IReadOnlyList<string>? Columns = null, double
     /// <summary>The job for which a node reads its table; null for any other reader.</summary>
     internal TrainingRead? Job { get; init; }
 
+    /// <inheritdoc cref="Tables.TableOptions.Kept"/>
+    internal Tables.IKeptColumns? Kept { get; init; }
+
     internal TrainTest Apply(TrainTest parts) =>
         TrainingShare < 1 ? parts with { Train = parts.Train.Subset(HoldOut.Deal(parts.Train.Count, 1 - TrainingShare, Seed).Train) } : parts;
 }

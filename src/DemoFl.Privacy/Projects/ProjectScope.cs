@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
@@ -33,6 +34,21 @@ internal sealed record ProjectScope(
     ProjectCounts Limits
 )
 {
+    /// <summary>The days after a project's end for which a node keeps its workspace.</summary>
+    public const int WorkspaceDays = 30;
+
+    /// <summary>The quota in bytes on the files that the project's code keeps at a site; 0 for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Workspace { get; init; }
+
+    /// <summary>The most kept columns that a site stores at one time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int KeptColumns { get; init; }
+
+    /// <summary>Whether the project stores files or columns at the sites.</summary>
+    [JsonIgnore]
+    public bool HasWorkspace => Workspace > 0 || KeptColumns > 0;
+
     /// <summary>Null if the text is malformed.</summary>
     public static ProjectScope? Find(string text)
     {
@@ -62,7 +78,11 @@ internal sealed record ProjectScope(
         var ends = Ends < other.Ends ? Ends : other.Ends;
         var risk = Risk < other.Risk ? Risk : other.Risk;
         var limits = ProjectCounts.Combine(Limits, other.Limits, Math.Min);
-        return new ProjectScope(analysts, work, columns, ends, risk, FreeArguments && other.FreeArguments, limits);
+        return new ProjectScope(analysts, work, columns, ends, risk, FreeArguments && other.FreeArguments, limits)
+        {
+            Workspace = Math.Min(Workspace, other.Workspace),
+            KeptColumns = Math.Min(KeptColumns, other.KeptColumns),
+        };
     }
 
     public bool IsWithin(ProjectScope other) => Within(other).ToJson() == ToJson();
@@ -70,7 +90,7 @@ internal sealed record ProjectScope(
     public bool IsValid()
     {
         bool hasNames = Analysts.Concat(Columns).All(name => !string.IsNullOrEmpty(name));
-        bool hasLimits = Limits.Named().All(limit => limit.Count is >= 0 and <= ProjectCounts.Most);
+        bool hasLimits = Limits.Named().All(limit => limit.Count is >= 0 and <= ProjectCounts.Most) && Workspace >= 0 && KeptColumns >= 0;
         return hasNames && hasLimits && Work.All(Enum.IsDefined) && Risk is Risk.Low or Risk.Medium;
     }
 }

@@ -35,6 +35,7 @@ internal enum Capabilities : long
     Projects = 1L << 24,
     SettlesSites = 1L << 25,
     Runtimes = 1L << 27,
+    Workspaces = 1L << 30,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -22,6 +22,18 @@ internal sealed record MarkedFunction(string Name, bool IsReleased, int MaxRows)
     /// <summary>In <see cref="BySite"/>, it stands for every entry.</summary>
     public const string AllEntries = "";
 
+    /// <summary>Whether it returns columns that stay at the site.</summary>
+    public bool IsKept { get; init; }
+
+    /// <summary>The name of its mark.</summary>
+    public string Kind =>
+        this switch
+        {
+            { IsKept: true } => "kept",
+            { IsReleased: true } => "released",
+            _ => "summed",
+        };
+
     /// <summary>The entries of a summed result that are declared to be one term for each site, and no sum over persons.</summary>
     public string[] BySite { get; init; } = [];
 

@@ -39,6 +39,11 @@ internal abstract class ResultLayout
     public static ResultLayout Parse(CallValue? value)
     {
         var map = CallValue.As<MapValue>(value);
+        if (map[KeptLayout.Key] is { } columns)
+        {
+            return new KeptLayout(columns);
+        }
+
         return map[ReleasedLayout.RowsKey] is null ? SummedLayout.FromValue(map) : ReleasedLayout.FromValue(map);
     }
 

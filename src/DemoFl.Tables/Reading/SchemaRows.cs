@@ -25,6 +25,9 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Each field's value in the current row; NaN if it is missing, and always if the field is not read.</summary>
     private readonly double[] _values;
 
+    /// <summary>Null if the file has all columns. A kept field has neither a parser nor a column.</summary>
+    private readonly KeptCells? _kept;
+
     /// <summary>Whether a row has been asked for, so that the time for warnings about the file's format has passed.</summary>
     private bool _hasBegun;
 
@@ -42,8 +45,16 @@ public sealed class SchemaRows : IDisposable
         _parsers = new FieldCells?[schema.Fields.Length];
         _mapping = mapping;
         _options = options;
+        _kept = options.Kept is null ? null : new KeptCells(schema, options.Kept);
         foreach (var (index, field) in schema.Fields.Index())
         {
+            if (IsKept(index))
+            {
+                _columns[index] = -1;
+                ReadIfPresent(fields.Contains(index) ? [index] : []);
+                continue;
+            }
+
             _columns[index] = ColumnOf(table, field.Name, MappingOf(index).Column);
             if (HasColumn(index) && fields.Contains(index))
             {
@@ -77,7 +88,7 @@ public sealed class SchemaRows : IDisposable
     public ImmutableArray<string> Unused { get; }
 
     /// <summary>Whether the file has the target's column.</summary>
-    public bool HasTarget => Schema.Target is { } target && HasColumn(target);
+    public bool HasTarget => Schema.Target is { } target && (HasColumn(target) || IsKept(target));
 
     /// <summary>Whether out-of-range numbers are read as missing.</summary>
     public bool BelievesBounds { get; set; }
@@ -169,13 +180,29 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The file's column name for a field; empty if absent.</summary>
-    public string ColumnOf(int field) => HasColumn(field) ? _table.Columns[_columns[field]] : "";
+    public string ColumnOf(int field)
+    {
+        if (IsKept(field))
+        {
+            return KeptCells.NameOf(Schema.Fields[field]);
+        }
+
+        return HasColumn(field) ? _table.Columns[_columns[field]] : "";
+    }
 
     /// <summary>Whether the field's column exists and its value in the current row is missing.</summary>
-    public bool IsMissing(int field) => HasColumn(field) && _table.IsMissing(_columns[field]);
+    public bool IsMissing(int field) => IsKept(field) ? double.IsNaN(_values[field]) : HasColumn(field) && _table.IsMissing(_columns[field]);
 
     /// <summary>The current row's cell as text; empty if the column is absent.</summary>
-    public string TextOf(int field) => HasColumn(field) ? _table.TextOf(_columns[field]) : "";
+    public string TextOf(int field)
+    {
+        if (IsKept(field))
+        {
+            return KeptCells.TextOf(Schema.Fields[field], _values[field]);
+        }
+
+        return HasColumn(field) ? _table.TextOf(_columns[field]) : "";
+    }
 
     /// <inheritdoc/>
     public void Dispose()
@@ -200,6 +227,11 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Reads these fields too, where the file has their columns. Call it before reading a row.</summary>
     internal void ReadIfPresent(IEnumerable<int> fields)
     {
+        foreach (int index in fields.Where(IsKept))
+        {
+            _kept!.Add(index);
+        }
+
         foreach (int index in fields.Where(HasColumn))
         {
             var field = Schema.Fields[index];
@@ -339,6 +371,8 @@ public sealed class SchemaRows : IDisposable
 
     private bool HasColumn(int field) => _columns[field] >= 0;
 
+    private bool IsKept(int field) => _kept is not null && Schema.Fields[field].KeptBy is not null;
+
     private bool ReadRow()
     {
         if (Warns && !_hasBegun)
@@ -356,11 +390,13 @@ public sealed class SchemaRows : IDisposable
                 Warn(_surveys.SelectMany(survey => survey.Values.Warnings()));
             }
 
+            _kept?.RequireSameTable();
             Warns = false;
             return false;
         }
 
         Misfits.Persons?.Add();
+        _kept?.Read(_values);
         for (int i = 0; i < _parsers.Length; i++)
         {
             if (_parsers[i] is { } cells)

@@ -69,6 +69,8 @@ internal sealed record FieldDocument
 
     public string? Question { get; set; }
 
+    public string? KeptBy { get; set; }
+
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
 

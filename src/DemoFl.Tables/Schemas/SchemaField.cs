@@ -65,6 +65,9 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>How all sites read values beyond a detection limit; null if each one's mapping says it.</summary>
     internal CensoredValues? Censored { get; init; }
 
+    /// <summary>The version of the call that has kept this column at the sites; null for a column of the owner's file.</summary>
+    internal string? KeptBy { get; init; }
+
     internal FieldNotation Notation { get; init; } = FieldNotation.Detected;
 
     /// <summary>

@@ -38,11 +38,21 @@ internal static class SchemaRules
             yield return $"the target '{target}' is {(target == identifier ? "the primaryKey" : "a date or text")}; it must be a number, a category or yes/no";
         }
 
+        foreach (var kept in fields.Where(f => f.KeptBy is not null && (f.Name == identifier || !IsAsKept(f))))
+        {
+            yield return $"'{kept.Name}' is a kept column, so it is a number, a boolean or a category, and no key; it is not parsed, "
+                + "and takes no constraints, missingValues, rareAs or censored";
+        }
+
         foreach (string error in fields.SelectMany(Errors))
         {
             yield return error;
         }
     }
+
+    private static bool IsAsKept(SchemaField field) =>
+        field is { Type: FieldType.Number or FieldType.YesNo or FieldType.Category, Minimum: null, Maximum: null }
+        && field is { Missing: [], RareAs: null, Censored: null };
 
     private static IEnumerable<string> Errors(SchemaField field)
     {

@@ -134,6 +134,7 @@ internal static partial class SchemaText
             Scale = Element(field.FixedScale?.Scale),
             Parts = field.Type == FieldType.Date ? [.. field.Parts.Select(p => p.ToString().ToLowerInvariant())] : null,
             Question = field.Question,
+            KeptBy = field.KeptBy,
         };
 
     public static JsonElement Element(string text) => JsonSerializer.SerializeToElement(text, Readable.String);
@@ -205,6 +206,7 @@ internal static partial class SchemaText
             IsScaled = field.Scaled ?? true,
             Parts = type == FieldType.Date ? PartsOf(name, field) : [],
             Question = field.Question,
+            KeptBy = field.KeptBy,
         };
         return WithExclusiveBounds(parsed, field.Constraints) with
         {

@@ -25,7 +25,7 @@ from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
 from .arguments import category, column, formula, numbers, one_of, plain_name, unchecked
-from .functions import released, rng, summed
+from .functions import kept, released, rng, summed, workspace
 from .driver import Sites, open
 from .diagnostics import Diagnostic
 from .errors import Error, FailedOnWarning, RunWarning, SiteFault, SiteFunctionError
@@ -39,9 +39,9 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "Project",
     "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
-    "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "numbers", "one_of",
-    "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees",
-    "unchecked",
+    "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "kept", "numbers",
+    "one_of", "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees",
+    "unchecked", "workspace",
 ]
 
 

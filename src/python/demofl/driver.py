@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import sys
 import weakref
@@ -16,7 +17,7 @@ from ._local.parties import by_name
 from ._serving.hosting import Host, is_table
 from ._site_functions import values as _values
 from ._site_functions.arrays import array_of
-from ._site_functions.tables import released_table
+from ._site_functions.tables import kept_table, released_table
 from ._site_functions.value_file import Unsendable
 from ._warnings import JobWarnings
 from .diagnostics import Diagnostic
@@ -146,7 +147,7 @@ class Sites:
         """Calls a function at every site. Raises :class:`SiteFunctionError` if one cannot answer. Ctrl-C cancels only this call.
 
         A summed function gives the total, in the form of its own result. A released one gives a DataFrame of all sites' rows, whose first
-        column is ``site``.
+        column is ``site``. A kept one gives the job's schema with the columns that this job has kept, for the ``schema`` of later jobs.
 
         arguments
             By name: numbers, texts, None, NumPy arrays, pandas objects, and lists and dicts of these. The server and the sites see them.
@@ -165,7 +166,7 @@ class Sites:
             raise Error(str(error), 2) from None
         if isinstance(reply, dict) and list(reply) == [_values.BARE]:
             reply = reply[_values.BARE]
-        result = _values.python_of(reply)
+        result = json.loads(reply["schema"]) if self._kinds.get(name) == "kept" else _values.python_of(reply)
         self._warnings.check(result, f"The call of {name} has its result")
         return result
 
@@ -226,5 +227,6 @@ class Sites:
             request["maxRows"] = array_of(max_rows)
         if returns is not None:
             with _values.about("The example in returns="):
-                request["returns"] = released_table(returns) if self._kinds.get(name) == "released" else _values.summed_result(returns)
+                converters: Dict[str, Callable[[Any], Any]] = {"released": released_table, "kept": kept_table}
+                request["returns"] = converters.get(self._kinds.get(name, ""), _values.summed_result)(returns)
         return request

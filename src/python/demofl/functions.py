@@ -5,11 +5,14 @@ from __future__ import annotations
 import inspect
 import math
 import numbers
+import os
+from pathlib import Path
 from typing import Any, Callable, Dict, Iterable, NamedTuple, Optional, Tuple, TypeVar, Union
 
 import numpy as np
 
 from .arguments import _Rule
+from .errors import Error
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 _ATTRIBUTE = "_demofl_mark"
@@ -60,6 +63,26 @@ def released(function: Optional[Callable[..., Any]] = None, *, max_rows: int = 1
     return _marked(function, mark)
 
 
+def kept(function: Optional[Callable[..., Any]] = None, **declared: _Rule) -> Any:
+    """Marks a site function whose result stays at each site, as further columns that the project's later jobs can use.
+
+    The function returns a DataFrame or a dict of columns, with one number, boolean or category for each row of its table. Its call
+    returns the job's schema with these columns, which a later job takes as ``schema=``. Parameters are declared as in :func:`summed`.
+    """
+    mark = _Mark("kept", 0, (), declared)
+    if function is None:
+        return lambda later: _marked(later, mark)
+    return _marked(function, mark)
+
+
+def workspace() -> Path:
+    """The folder in which a job's code keeps files for the later jobs of its project. The project needs ``max-workspace``."""
+    folder = os.environ.get("DEMOFL_WORKSPACE")
+    if folder is None:
+        raise Error("There is no workspace here. Call demofl.workspace() in the code of a job whose project has max-workspace.")
+    return Path(folder)
+
+
 def rng(seed: int) -> np.random.Generator:
     """A site's own generator of random numbers, for use in a site function. Pass the ``seed`` as an argument of the call.
 
@@ -87,7 +110,7 @@ def _marked(function: _Function, mark: _Mark) -> _Function:
         raise TypeError(f"demofl.{mark.kind} marks a function, not a {type(function).__name__}. Give options by name.")
     earlier = _mark_of(function)
     if earlier is not None and earlier.kind != mark.kind:
-        raise TypeError("A site function is either summed or released. Write two functions, each with one mark.")
+        raise TypeError("A site function is either summed or released or kept. Write two functions, each with one mark.")
     _require_fitting(function, mark.declared)
     setattr(function, _ATTRIBUTE, mark)
     return function

@@ -65,6 +65,9 @@ call_sites <- function(sites, name, arguments = list(), by_site = NULL, returns 
     }
     result <- read_value_file(file.path(driver$scratch, "reply"))
     driver$versions <- outcome[["versions"]]
+    if (identical(unname(driver$kinds[name]), "kept")) {
+      return(jsonlite::parse_json(result[["schema"]]))
+    }
     if (!is.data.frame(result) && identical(names(result), "")) result[[1]] else result
   })
 }
@@ -79,7 +82,8 @@ call_request <- function(kind, arguments, by_site, returns, max_rows) {
   }
   if (!is.null(returns)) {
     is_released <- if (is.na(kind)) is.data.frame(returns) else kind == "released"
-    returns <- if (is_released) released_result(returns) else summed_result(returns)
+    convert <- if (is_released) released_result else if (identical(kind, "kept")) kept_result else summed_result
+    returns <- convert(returns)
   }
   if (!is.null(max_rows)) {
     max_rows <- row_limit(max_rows)

@@ -21,6 +21,18 @@ released <- function(fun, max_rows = 100, arguments = list()) {
   mark_function(fun, "released", row_limit(max_rows), arguments)
 }
 
+kept <- function(fun, arguments = list()) {
+  mark_function(fun, "kept", 0L, arguments)
+}
+
+workspace <- function() {
+  folder <- Sys.getenv("DEMOFL_WORKSPACE")
+  if (!nzchar(folder)) {
+    refuse_value("There is no workspace here. Call workspace() in the code of a job whose project has max_workspace.")
+  }
+  folder
+}
+
 arg_column <- function() new_rule("column")
 arg_category <- function() new_rule("category")
 arg_formula <- function() new_rule("formula")
@@ -159,6 +171,27 @@ released_result <- function(result) {
   }
   result[] <- lapply(result, function(cells) if (inherits(cells, c("factor", "Date", "POSIXct"))) as.character(cells) else cells)
   result
+}
+
+# The rows are put back into the order of the function's table, as far as their names show it.
+kept_result <- function(result) {
+  if (!is.list(result) || !is_named(result)) {
+    refuse_value("A kept function returns a data frame, or a named list of columns.")
+  }
+  rows <- if (is.data.frame(result)) row.names(result)
+  columns <- lapply(result, function(cells) {
+    if (length(cells) != NROW(cells) || length(cells) != NROW(result[[1]])) {
+      refuse_value("Every kept column needs one value for each row.")
+    }
+    cells[order_of_rows(if (is.null(names(cells))) rows else names(cells), length(cells))]
+  })
+  list2DF(lapply(columns, unname))
+}
+
+# Names that are not the numbers of all rows, such as those that indexing by a category leaves, say nothing about the order.
+order_of_rows <- function(names, count) {
+  positions <- match(as.character(seq_len(count)), names)
+  if (anyNA(positions)) seq_len(count) else positions
 }
 
 write_value_file <- function(value, path) {

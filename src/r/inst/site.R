@@ -32,7 +32,7 @@ prepare_session <- function() {
   marks <- list(
     summed = summed, released = released, site_seed = site_seed, arg_column = arg_column, arg_category = arg_category,
     arg_formula = arg_formula, arg_unchecked = arg_unchecked, arg_one_of = arg_one_of, arg_plain_name = arg_plain_name,
-    arg_numbers = arg_numbers
+    arg_numbers = arg_numbers, kept = kept, workspace = workspace
   )
   from_package <- function(package, name) {
     package <- as.character(substitute(package))
@@ -197,7 +197,11 @@ call_function <- function(site, request) {
   site$impossible <- character()
   result <- run_code(eval(as.call(c(as.name(name), symbols)), values))
   reply <- with_fault("bad-result", {
-    list(result = if (kind == "summed") in_layout_order(summed_result(result), request[["layout"]]) else released_result(result))
+    list(result = switch(kind,
+      summed = in_layout_order(summed_result(result), request[["layout"]]),
+      released = released_result(result),
+      kept = kept_result(result)
+    ))
   })
   warning_of <- function(finding) {
     text <- as_text(paste(request[["function"]], finding))

@@ -35,6 +35,7 @@ public sealed class ProjectMessageTests
 
         await AssertAsync("Name one of these: trial.", "trail");
         await AssertAsync("Give the name of a project, and either --set or --end.", "--end");
+        await AssertAsync("Give the name of the project whose workspace is to be emptied.", "--empty-workspace");
         await AssertAsync("Of those values, you can set: columns: age.", "trial", "--set=columns=age,doze");
         await service.ProposeAsync("max-questions=300");
         await StandingFederation.PollAsync(() => service.RequestsAt("north").Length == 2);

@@ -35,6 +35,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     private static readonly MarkedFunction[] Marks =
     [
         new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)] },
+        new("keep", IsReleased: false, 0) { IsKept = true, Parameters = [new("shift", ParameterKind.Numbers)] },
     ];
 
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
@@ -165,6 +166,17 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         return FunctionsFederation.NumberIn((await session.CallAsync(request, _stop.Token)).Value);
     }
 
+    /// <summary>Keeps the shifted age as the column later, and whether it is above 60 as old. Returns the key for the new schema.</summary>
+    public async Task<string> KeepAsync(double shift, params string[] keys)
+    {
+        await using var session = await OpenAsync(keys);
+        var request = new DriverRequest("keep", new MapValue { ["shift"] = ArrayValue.Of(shift) });
+        var result = (MapValue)(await session.CallAsync(request, _stop.Token)).Value;
+        string name = $"schema-{session.Job.Number}.json";
+        Folder.Write(name, result.Text("schema"));
+        return $"schema={Folder[name]}";
+    }
+
     /// <summary>Corrects the dose of north's first patient.</summary>
     public void CorrectOnePatient()
     {
@@ -239,6 +251,13 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         public Task<CallValue?> CallAsync(string function, bool isReleased, MapValue arguments, MapValue? labels, CancellationToken stop)
         {
             double shift = ((double[])((ArrayValue)arguments["shift"]!).Elements)[0];
+            if (function == "keep")
+            {
+                double[] later = Array.ConvertAll(table.Columns[0].Numbers, age => age + shift);
+                var old = new ValueColumn("old", ColumnKind.Boolean) { Numbers = Array.ConvertAll(later, age => age > 60 ? 1.0 : 0) };
+                return Task.FromResult<CallValue?>(new TableValue(table.Rows, [new("later", ColumnKind.Number) { Numbers = later }, old]));
+            }
+
             return Task.FromResult<CallValue?>(FunctionsFederation.Number(table.Columns[0].Numbers.Sum(age => age + shift)));
         }
     }

@@ -57,6 +57,12 @@ internal static class CallJson
             return;
         }
 
+        if (result is MapValue kept && kept["schema"] is TextValue schema)
+        {
+            json.WriteRawValue(System.Text.Json.Nodes.JsonNode.Parse(schema.Text)!.ToJsonString());
+            return;
+        }
+
         var parts = result is TableValue table
             ? table.Columns.Select(column => KeyValuePair.Create<string, CallValue?>(column.Name, ArrayValue.Vector(CellsOf(column))))
             : ((MapValue)result).Items;

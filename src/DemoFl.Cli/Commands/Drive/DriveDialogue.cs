@@ -24,7 +24,7 @@ internal sealed class DriveDialogue(string exchange, TextWriter output)
     /// <summary>Serves requests until one closes the job, or the input ends.</summary>
     public async Task RunAsync(DriverSession session, TextReader input, CancellationToken stop)
     {
-        var functions = session.Functions?.Select(mark => new DriveLine.ListedFunction(mark.Name, mark.IsReleased ? "released" : "summed"));
+        var functions = session.Functions?.Select(mark => new DriveLine.ListedFunction(mark.Name, mark.Kind));
         _events.Write(new DriveLine.Opened(session.Job.Number, functions?.ToArray()));
 
         // A read of the console blocks its thread, and cannot be cancelled.

@@ -22,6 +22,10 @@ internal sealed class NodeProjectCommand
         DefaultValueFactory = _ => [],
     };
     private readonly Option<bool> _end = new("--end") { Description = "End the project, and its running jobs." };
+    private readonly Option<bool> _empty = new("--empty-workspace")
+    {
+        Description = "Delete the files and the kept columns that the project's code has stored here.",
+    };
     private readonly Option<bool> _json = Facts.JsonOption();
     private readonly StateFolderOptions _state = new();
 
@@ -45,6 +49,7 @@ internal sealed class NodeProjectCommand
             _name,
             _set,
             _end,
+            _empty,
             _state.Folder,
             _state.Config,
             _json,
@@ -61,9 +66,13 @@ internal sealed class NodeProjectCommand
         json["table"] = shown.Place.Name;
         json["state"] = StateOf(stewarded);
         json["used"] = ProjectOutput.ToJson(project.ReadUse());
+        json["workspace"] = stewarded.ReadWorkspace() is { } workspace ? ToJson(workspace) : null;
         json["findings"] = new JsonArray([.. project.ReadFindings().Select(ToJson)]);
         return json;
     }
+
+    private static JsonObject ToJson(Hosting.Projects.OwnedWorkspace workspace) =>
+        new() { ["bytes"] = workspace.Bytes, ["keptColumns"] = workspace.Columns is { } names ? JsonOutput.ArrayOf(names) : null };
 
     private static JsonObject ToJson(AskedQuestion asked) =>
         new()
@@ -88,6 +97,11 @@ internal sealed class NodeProjectCommand
             ProjectWords.Limits(scope),
             $"used: {ProjectWords.Counts(project.ReadUse(), project.Terms.Scope)}",
         ];
+        if (stewarded.ReadWorkspace() is { } workspace)
+        {
+            terms = [.. terms, $"workspace: {workspace.Describe(scope)}"];
+        }
+
         var findings = project.ReadFindings().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Finding}");
         string heading = TextTable.Printable(
             $"{project.Request.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}"
@@ -113,6 +127,12 @@ internal sealed class NodeProjectCommand
         {
             Change(name is null ? [] : found, changes, parsed.GetValue(_end));
             found = Find(state, name);
+        }
+
+        if (parsed.GetValue(_empty))
+        {
+            var chosen = name is null ? throw new CliException("Give the name of the project whose workspace is to be emptied.") : found;
+            Array.ForEach(chosen, project => project.EmptyWorkspace());
         }
 
         Facts.Write(parsed, _json, new JsonObject { ["projects"] = new JsonArray([.. found.Select(ToJson)]) }, output =>

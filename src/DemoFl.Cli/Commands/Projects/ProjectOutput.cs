@@ -106,6 +106,8 @@ internal static class ProjectOutput
             ["risk"] = $"{scope.Risk}".ToLowerInvariant(),
             ["freeArguments"] = scope.FreeArguments,
             ["limits"] = ToJson(scope.Limits),
+            ["maxWorkspace"] = scope.Workspace,
+            ["maxKeptColumns"] = scope.KeptColumns,
         };
 
     public static JsonObject ToJson(ProjectCounts counts) =>

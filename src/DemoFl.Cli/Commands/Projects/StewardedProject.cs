@@ -44,14 +44,33 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
             throw Gone();
         }
 
-        string changes = ProjectWords.Changes(Project.Terms, Project.Scope, scope);
-        string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {changes}");
-        var now = TimeProvider.System.GetUtcNow();
-        DecisionLog.Post(Shown.StateFolder, new(Shown.Place.Name, Project.Request.Id, title, "narrowed", Shown.Decider, Note: "", now));
+        Log("narrowed", ProjectWords.Changes(Project.Terms, Project.Scope, scope));
+        if (Project.Terms.Scope.HasWorkspace && Project.Scope.Columns.Except(scope.Columns).Any())
+        {
+            EmptyWorkspace();
+        }
     }
+
+    /// <summary>Deletes the project's files and kept columns, which ends the jobs that use them.</summary>
+    public void EmptyWorkspace()
+    {
+        OwnedWorkspace.Empty(Shown.StateFolder, Project.Request.Id);
+        Log("emptied", "its workspace");
+    }
+
+    /// <summary>Null if the project stores nothing at the sites.</summary>
+    public OwnedWorkspace? ReadWorkspace() =>
+        Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Request.Id) : null;
 
     /// <summary>Denies the project, which ends its running jobs.</summary>
     public void End() => _ = Shown.Deny(EndNote) ?? throw Gone();
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");
+
+    private void Log(string action, string subject)
+    {
+        string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {subject}");
+        var now = TimeProvider.System.GetUtcNow();
+        DecisionLog.Post(Shown.StateFolder, new(Shown.Place.Name, Project.Request.Id, title, action, Shown.Decider, Note: "", now));
+    }
 }

@@ -164,7 +164,6 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             var text => throw Error(key, $"is '{text}'. Use a positive integer"),
         };
 
-    /// <summary>In the binary units of Slurm and of the container engines. A bare number would mean another unit in each.</summary>
     private long? Size(string key)
     {
         if (Text(key) is not { } text)
@@ -172,11 +171,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             return null;
         }
 
-        int unit = "MGT".IndexOf(text[^1], StringComparison.Ordinal);
-        bool isNumber = int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count);
-        return unit >= 0 && isNumber && count is > 0 and < 1_000_000
-            ? (long)count << (20 + (10 * unit))
-            : throw Error(key, $"is '{text}'. Use a size such as 500M or 8G");
+        return Bytes.Parse(text) ?? throw Error(key, $"is '{text}'. Use a size such as 500M or 8G");
     }
 
     private T? Choice<T>(string key)

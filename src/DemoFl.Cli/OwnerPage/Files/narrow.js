@@ -55,7 +55,8 @@ function fieldsOf(project) {
   const earliest = [new Date().toISOString().slice(0, 10), scope.ends].sort()[0]
   const offersFreeArguments = proposed.freeArguments && proposed.work.includes('Functions')
   const free = choice({ type: 'checkbox', name: 'free' }, scope.freeArguments, FREE)
-  const columns = group('columns', 'Columns', 'Your node refuses a job that reads a column without a tick.', names('columns'))
+  const emptying = project.workspace === null ? '' : ' Removing a tick empties the project’s workspace.'
+  const columns = group('columns', 'Columns', 'Your node refuses a job that reads a column without a tick.' + emptying, names('columns'))
   columns.hidden = proposed.columns.length === 0
   return [
     html('label', { class: 'day' }, 'Last day',
@@ -76,6 +77,7 @@ function fieldsOf(project) {
 function scopeIn({ elements }, { scope, limits }) {
   const counts = limits.map(({ noun }) => LIMITS[noun].key).map(key => [key, elements[key].valueAsNumber])
   return {
+    ...scope,
     analysts: ticked(elements.analysts),
     work: ticked(elements.work),
     columns: ticked(elements.columns),

@@ -21,6 +21,9 @@ const NONE = 'No analyst has proposed a project to your site. You approve a proj
 const END = 'Your node ends its running jobs, and refuses new ones. Answers that were sent stay with the analysts. '
   + 'You can approve it again under Decisions.'
 
+const WORKSPACE = 'The project’s code has derived this from your data. Your node removes it 30 days after the project’s end.'
+const EMPTY = 'Your node deletes these files and columns, and ends the jobs that use them. The analysts can compute them again.'
+
 export const numberText = number => number.toLocaleString('en-GB')
 
 function termsOf({ terms }) {
@@ -49,6 +52,15 @@ function findingsOf({ findings: { title, about, entries } }) {
   return list
 }
 
+function workspaceOf({ digest, name, workspace }) {
+  if (workspace === null) return ''
+  const dialog = { question: `Empty the workspace of ${name}?`, consequence: EMPTY, verb: 'empty it' }
+  const button = html('button', { type: 'button', text: 'Empty the workspace' })
+  button.addEventListener('click', () => ask(dialog, () => call('POST', 'api/empty', { digest })))
+  return html('div', { class: 'entry workspace' },
+    html('h3', { text: 'Workspace' }), html('p', { text: workspace }), html('p', { class: 'about', text: WORKSPACE }), button)
+}
+
 function endButton({ digest, name, openVersions }) {
   const versions = openVersions > 1 ? `This ends all ${openVersions} projects of this name at your site. ` : ''
   const dialog = { question: `End the project ${name}?`, consequence: versions + END, verb: 'end it' }
@@ -73,6 +85,7 @@ function cardOf(project, request) {
       html('h3', { text: 'Use by all its jobs' }),
       html('p', { class: 'warning', text: project.problem ? `The node cannot read the use. ${project.problem}` : '' }),
       html('ul', { class: 'use' }, ...project.limits.map(limit => useOf(limit, project)))),
+    workspaceOf(project),
     findingsOf(project),
     actionsOf(project))
 }

@@ -74,6 +74,12 @@ internal sealed class Container : ICodeRuntime
         return target;
     }
 
+    public string ShareWorkspace(string folder)
+    {
+        _mounts.Add(EngineCommand.Bind(folder, CodeWorkspace.Target, isWritable: true));
+        return CodeWorkspace.Target;
+    }
+
     public CodeProcess Start(CodeCommand command)
     {
         var scratch = new CodeScratch(_settings.State);

@@ -21,6 +21,12 @@ internal sealed record HandedTable(TableValue Value, int Persons, int AllPersons
 
     /// <summary>The person of each row of the cohort; null if each row is another person.</summary>
     public Persons? PersonOfRow { get; init; }
+
+    /// <summary>The index of each row of the cohort in the whole table.</summary>
+    public int[] Cohort { get; init; } = [];
+
+    /// <summary>The rows of the whole table.</summary>
+    public int AllRows { get; init; }
 }
 
 /// <summary>
@@ -117,7 +123,12 @@ internal sealed class TableHandover
         var value = new TableValue(cohort.Length, Array.ConvertAll(_columns, ColumnOf));
         int persons = table.Persons?.CountIn(cohort) ?? cohort.Length;
         var sketch = new Lazy<CohortSketch>(() => CohortSketch.Of(table, fields, cohort));
-        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, sketch) { PersonOfRow = table.Persons?.Among(cohort) };
+        return new HandedTable(value, persons, table.Persons?.Count ?? table.Rows, sketch)
+        {
+            PersonOfRow = table.Persons?.Among(cohort),
+            Cohort = cohort,
+            AllRows = table.Rows,
+        };
 
         // The table keeps only the hashes of texts, so they are taken while the reader is at their row.
         bool TakeIfOwn(long row)

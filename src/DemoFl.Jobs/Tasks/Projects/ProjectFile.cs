@@ -2,6 +2,7 @@ using System.Globalization;
 using DemoFl.Analytics.Projects;
 using DemoFl.Identity;
 using DemoFl.Privacy;
+using DemoFl.Reporting;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -24,6 +25,8 @@ internal sealed class ProjectFile
         "max-numbers",
         "max-released-rows",
         "max-rounds",
+        "max-workspace",
+        "max-kept-columns",
     ];
 
     public static readonly string[] AnalystKeys =
@@ -41,6 +44,7 @@ internal sealed class ProjectFile
 
     private const int UsualLeaders = 3;
     private const int MaxPurposeLength = 300;
+    private const int MostKeptColumns = 10_000;
 
     private static readonly ProjectCounts UsualLimits = new(
         Questions: 200,
@@ -163,6 +167,10 @@ internal sealed class ProjectFile
             (scope.Ends < today, $"ends is {scope.Ends:O}, which has passed. Set a later date."),
             (scope.Analysts is [] || scope.Work is [], "analysts or work is empty. Name at least one of each."),
             (!hasSchema && scope.Work.Contains(ProjectWork.Studies), "work has studies, and schema is not set. Set it."),
+            (
+                scope.KeptColumns > 0 && !(hasSchema && scope.Work.Contains(ProjectWork.Functions)),
+                "max-kept-columns is set, and site functions compute such columns from a table. Set schema, and add functions to work."
+            ),
         ];
         _errors.AddRange(faults.Where(fault => fault.Holds).Select(fault => new SettingError(null, fault.Complaint)));
         RequireNoErrors();
@@ -181,7 +189,11 @@ internal sealed class ProjectFile
         string[] analysts = List("analysts", usual.Analysts, "the names of the server's users", IsName);
         string[] columns = List("columns", usual.Columns, "the names of the schema's columns", IsName);
         var highest = Enum.Parse<Risk>(risk, ignoreCase: true);
-        return new ProjectScope(analysts, work, columns, DateIn(ends)!.Value, highest, bool.Parse(free), limits);
+        return new ProjectScope(analysts, work, columns, DateIn(ends)!.Value, highest, bool.Parse(free), limits)
+        {
+            Workspace = Size("max-workspace", usual.Workspace),
+            KeptColumns = Count("max-kept-columns", usual.KeptColumns, 0, MostKeptColumns),
+        };
 
         static bool IsName(string text) => text is not "" && !text.Any(char.IsControl);
 
@@ -207,7 +219,13 @@ internal sealed class ProjectFile
 
         string located = HomePath.Locate(file);
         string beside = Path.Combine(Path.GetDirectoryName(_path) ?? "", file);
-        return TableSchema.Read(!File.Exists(located) && File.Exists(beside) ? beside : located);
+        var schema = TableSchema.Read(!File.Exists(located) && File.Exists(beside) ? beside : located);
+        if (schema.Fields.Any(field => field.KeptBy is not null))
+        {
+            _errors.Add(new SettingError(_given["schema"].Place, "the schema has kept columns, which no new project has. Remove them."));
+        }
+
+        return schema;
     }
 
     private string? ReadCohort(TableSchema? schema)
@@ -258,6 +276,12 @@ internal sealed class ProjectFile
 
     private int Count(string key, int usual, int low, int high) =>
         CountIn(Text(key, $"{usual}", $"{low} to {high}", text => CountIn(text) is { } count && count >= low && count <= high))!.Value;
+
+    private long Size(string key, long usual)
+    {
+        string text = Text(key, "", "0, or a size such as 500M or 8G", size => size is "0" || Bytes.Parse(size) is not null);
+        return text is "" ? usual : Bytes.Parse(text) ?? 0;
+    }
 
     private long Limit(string key, long usual)
     {

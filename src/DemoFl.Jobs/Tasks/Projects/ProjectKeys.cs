@@ -71,7 +71,7 @@ internal static class ProjectKeys
         var description = job.Description with { WaitsForOwners = values.Get(Waits) };
         if (TermsOf(values) is not { } terms)
         {
-            return job with { Description = description };
+            return KeptFields.Apply(job with { Description = description }, values, announced: null);
         }
 
         int leaders = job.Rules.Delivery.HasLeaders ? job.Rules.EffectiveLeaders : 0;
@@ -88,6 +88,6 @@ internal static class ProjectKeys
             ? new ProjectRules(terms, terms.Scope).ObjectionTo(announced)
             : $"its sites are {string.Join(", ", terms.Sites)}; name only those, or leave sites out";
         string? refusal = objection is null ? description.Objection : $"The job does not fit the project {terms.Name}: {objection}.";
-        return job with { Description = description with { Project = terms.Text, Objection = refusal } };
+        return KeptFields.Apply(job with { Description = description with { Project = terms.Text, Objection = refusal } }, values, announced);
     }
 }

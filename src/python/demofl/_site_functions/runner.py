@@ -18,7 +18,7 @@ from .comparisons import Comparisons
 from .declarations import NODE_TOO_OLD, parameters_of
 from .fresh import fresh_state
 from .seeds import Seeds
-from .tables import frame_of, released_table
+from .tables import frame_of, kept_table, released_table
 from .value_file import Unsendable
 from .values import about, python_of, summed_result
 
@@ -112,7 +112,7 @@ class Runner:
         if chains.without_effect:
             return fault("chained-assignment", f"{ADVICE}\nThe chained assignment in {chains.without_effect[0]} has no effect.")
         try:
-            reply = {"result": _summed(result, request["layout"]) if mark.kind == "summed" else _released(result)}
+            reply = {"result": _summed(result, request["layout"]) if mark.kind == "summed" else _table(result, mark.kind)}
         except Unsendable as error:
             return fault("bad-result", str(error))
         if self._is_sample:
@@ -155,9 +155,9 @@ def _summed(result: Any, layout: Optional[Message]) -> Message:
     return {name: in_order(arrays[name], layout.get(name)) for name in names}
 
 
-def _released(result: Any) -> Any:
-    with about("The released table"):
-        return released_table(result)
+def _table(result: Any, kind: str) -> Any:
+    with about(f"The {kind} table"):
+        return kept_table(result) if kind == "kept" else released_table(result)
 
 
 def _traceback_of(error: BaseException) -> str:

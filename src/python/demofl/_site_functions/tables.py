@@ -84,6 +84,22 @@ def released_table(result: Any) -> Table:
     return _table_of([_plain_column(name, cells) for name, cells in result.items()])
 
 
+def kept_table(result: Any) -> Table:
+    """Has the rows in the order of the function's table. A column with an index is put back into that order, as pandas would."""
+    if not is_pandas(result, "DataFrame") and not isinstance(result, Mapping):
+        raise Unsendable(f"A kept function returns a DataFrame or a dict of columns, not a {type(result).__name__}.")
+    return _table_of([_argument_column(name, _in_row_order(name, cells)) for name, cells in result.items()])
+
+
+def _in_row_order(name: Any, cells: Any) -> Any:
+    if not is_pandas(cells, "Series"):
+        return require_pandas().Series(cells).infer_objects()
+    cells = cells.sort_index()
+    if not np.array_equal(cells.index, np.arange(len(cells))):
+        raise Unsendable(f"Its column {name!r} lacks rows of the table, or has another index. Use reindex(table.index).")
+    return cells
+
+
 def _plain_column(name: Any, cells: Any) -> Column:
     if cells is None or isinstance(cells, str):
         cells = [cells]

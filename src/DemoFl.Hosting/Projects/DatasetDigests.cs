@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Projects;
+
+/// <summary>
+/// Digests all that decides which values a project's code can read: a table's bytes, its options and mapping, and the policy's columns.
+/// The order of the rows counts, because a kept column has its values in that order. Thread-safe.
+/// </summary>
+internal sealed class DatasetDigests(NodeHost host)
+{
+    /// <summary>By path. A file is read again only after it has been written.</summary>
+    private readonly ConcurrentDictionary<string, HashedFile> _files = new();
+
+    /// <exception cref="IOException">The data cannot be read.</exception>
+    public string Of(string dataset)
+    {
+        string spec = host.Data.Specs[dataset];
+        if (DataSettings.CodePathOf(spec) is { } path)
+        {
+            return SiteData.DigestOfFiles(Links.RealPath(path), host.Data.CodeFor(host.Owner, path).Hidden);
+        }
+
+        if (!Datasets.IsTable(spec))
+        {
+            // A party's own functions or trainer hold the data, and get no workspace.
+            return "";
+        }
+
+        var (table, options) = Datasets.TableOf(spec);
+        string mapping = Datasets.MappingPathOf(spec) is { } file ? HashOf(file) : "";
+        string columns = string.Join('\n', host.Owner.Policy?.Columns?.Order(StringComparer.Ordinal).AsEnumerable() ?? []);
+        string text = $"{HashOf(table)}\n{mapping}\n{options.Mark}\n{options.Encoding?.WebName}\n{options.Sheet}\n{columns}";
+        return $"{Hash256.Of(Encoding.UTF8.GetBytes(text))}";
+    }
+
+    private string HashOf(string path)
+    {
+        var file = new FileInfo(Links.RealPath(path));
+        var stamp = (file.FullName, file.Length, file.LastWriteTimeUtc);
+        if (_files.GetValueOrDefault(path) is { } known && known.Stamp == stamp)
+        {
+            return known.Hash;
+        }
+
+        using var content = new FileStream(file.FullName, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        var hashed = new HashedFile(stamp, Convert.ToHexStringLower(SHA256.HashData(content)));
+        _files[path] = hashed;
+        return hashed.Hash;
+    }
+
+    private sealed record HashedFile((string Target, long Length, DateTime Written) Stamp, string Hash);
+}
