@@ -20,7 +20,10 @@ internal sealed record NodeRequirement(Capabilities Needs, string Cause, string 
 
         if (Privacy.ProjectTerms.Find(job.Description.Project) is { Scope.HasWorkspace: true })
         {
-            yield return new(Capabilities.Workspaces, "WORKSPACES_UNKNOWN", "stores files or columns at the sites") { IsOnlyForParties = true };
+            yield return new(Capabilities.Workspaces, "WORKSPACES_UNKNOWN", "stores files or columns at the sites")
+            {
+                IsOnlyForParties = true,
+            };
         }
 
         foreach (var requirement in definition.Task.Requirements)

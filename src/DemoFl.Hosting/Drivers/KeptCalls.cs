@@ -17,7 +17,9 @@ internal sealed class KeptCalls
     {
         if (sample.Schema is null || request.SiteArguments is not null || request.MaxRows is not null)
         {
-            throw new InvalidDataException($"{request.Function} keeps columns, so its job needs a schema, and it takes no by_site or max_rows.");
+            throw new InvalidDataException(
+                $"{request.Function} keeps columns, so its job needs a schema, and it takes no by_site or max_rows."
+            );
         }
 
         request = sample.Checked(request);

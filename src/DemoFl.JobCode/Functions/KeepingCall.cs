@@ -68,6 +68,9 @@ internal sealed class KeepingCall(FunctionsOffer job, FunctionCall call, KeptLay
             values[row] = column.Numbers[index];
         }
 
-        return column with { Numbers = values };
+        return column with
+        {
+            Numbers = values,
+        };
     }
 }

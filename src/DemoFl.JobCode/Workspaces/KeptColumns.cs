@@ -23,7 +23,8 @@ internal sealed class KeptColumns(Workspace workspace, Func<SchemaField[]> annou
         Require(field);
         var column = workspace.Folder.ReadColumns(field.KeptBy!).Columns.First(stored => stored.Name == field.Name);
         var kept = KeptFields.FieldOf(column);
-        if (kept.Type != field.Type || (kept.Type == FieldType.Category && !kept.Levels.ToHashSet().SetEquals(field.Levels)))
+        bool hasSameLevels = kept.Levels.ToHashSet().SetEquals(field.Levels);
+        if (kept.Type != field.Type || (kept.Type == FieldType.Category && !hasSameLevels))
         {
             throw new InvalidDataException($"'{field.Name}' was kept with another type or other categories. Use the call's schema.");
         }

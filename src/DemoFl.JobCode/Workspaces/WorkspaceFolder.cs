@@ -32,14 +32,17 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
 
     private string RecordPath => Path.Combine(FullName, "workspace.json");
 
-    public static IEnumerable<WorkspaceFolder> AllIn(string state) =>
-        from project in FoldersIn(Path.Combine(state, Root))
-        where Path.GetFileName(project) != Removed
-        from node in FoldersIn(project)
-        select new WorkspaceFolder(state, Path.GetFileName(project), Path.GetFileName(node));
+    public static IEnumerable<WorkspaceFolder> AllIn(string state)
+    {
+        var projects = FoldersIn(Path.Combine(state, Root)).Where(folder => Path.GetFileName(folder) != Removed);
+        return from project in projects
+            from node in FoldersIn(project)
+            select new WorkspaceFolder(state, Path.GetFileName(project), Path.GetFileName(node));
+    }
 
     /// <summary>Deletes what an interrupted <see cref="Empty"/> has left.</summary>
-    public static void RemoveLeftovers(string state) => Array.ForEach(FoldersIn(Path.Combine(state, Root, Removed)), UntrustedFolder.Delete);
+    public static void RemoveLeftovers(string state) =>
+        Array.ForEach(FoldersIn(Path.Combine(state, Root, Removed)), UntrustedFolder.Delete);
 
     /// <summary>Null if the workspace is empty.</summary>
     /// <exception cref="InvalidDataException">The record is damaged, or of a later release.</exception>

@@ -125,7 +125,17 @@ internal sealed class CsvSet
         if (BarredColumn(task.Schema, inputsAndTarget, mapping, limits) is { } barred)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
         var person = limits.Job?.Source.Person ?? PersonForReading(task);
-        var (all, filtered, identified) = SchemaExamples.Read(_path, task, mapping, _options with { Kept = limits.Kept }, limits.ForPrivacy, person);
+        var (all, filtered, identified) = SchemaExamples.Read(
+            _path,
+            task,
+            mapping,
+            _options with
+            {
+                Kept = limits.Kept,
+            },
+            limits.ForPrivacy,
+            person
+        );
         var rows = identified is null
             ? DrawnSplit(all.Count, persons: null)
             : StableSplit(task, identified, RowSplit.HashesOf(all), limits.Job?.SplitsBook);

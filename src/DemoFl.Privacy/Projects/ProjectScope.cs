@@ -90,8 +90,9 @@ internal sealed record ProjectScope(
     public bool IsValid()
     {
         bool hasNames = Analysts.Concat(Columns).All(name => !string.IsNullOrEmpty(name));
-        bool hasLimits = Limits.Named().All(limit => limit.Count is >= 0 and <= ProjectCounts.Most) && Workspace >= 0 && KeptColumns >= 0;
-        return hasNames && hasLimits && Work.All(Enum.IsDefined) && Risk is Risk.Low or Risk.Medium;
+        bool hasLimits = Limits.Named().All(limit => limit.Count is >= 0 and <= ProjectCounts.Most);
+        bool hasQuotas = Workspace >= 0 && KeptColumns >= 0;
+        return hasNames && hasLimits && hasQuotas && Work.All(Enum.IsDefined) && Risk is Risk.Low or Risk.Medium;
     }
 }
 

@@ -120,12 +120,12 @@ internal sealed class KeptLayout : ResultLayout
     {
         if (expected.Kind == ColumnKind.Category && found.Kind == ColumnKind.Category)
         {
-            int[] codes = Array.ConvertAll(found.Levels, level => Array.IndexOf(expected.Levels, level));
-            return Array.ConvertAll(found.Numbers, code => double.IsNaN(code) ? code : Recoded(code, codes));
+            return Recoded(expected, found);
         }
 
         bool isNumeric = expected.Kind != ColumnKind.Category && found.Kind is ColumnKind.Number or ColumnKind.Boolean;
-        if (!isNumeric || (expected.Kind == ColumnKind.Boolean && Array.Exists(found.Numbers, value => value is not (0 or 1 or double.NaN))))
+        bool isBinary = Array.TrueForAll(found.Numbers, value => value is 0 or 1 or double.NaN);
+        if (!isNumeric || (expected.Kind == ColumnKind.Boolean && !isBinary))
         {
             throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has another type than expected");
         }
@@ -133,10 +133,18 @@ internal sealed class KeptLayout : ResultLayout
         return Array.Exists(found.Numbers, double.IsInfinity)
             ? throw new CallFaultException(CallFault.NotFinite, $"'{expected.Name}' has an infinite number")
             : found.Numbers;
+    }
 
-        double Recoded(double code, int[] codes) =>
-            double.IsInteger(code) && code >= 0 && code < codes.Length && codes[(int)code] >= 0
-                ? codes[(int)code]
-                : throw Mismatch($"'{expected.Name}' has an unexpected category", expected.Levels, found.Levels);
+    private static double[] Recoded(ValueColumn expected, ValueColumn found)
+    {
+        int[] codes = Array.ConvertAll(found.Levels, level => Array.IndexOf(expected.Levels, level));
+        if (!Array.TrueForAll(found.Numbers, code => double.IsNaN(code) || IsExpected(code)))
+        {
+            throw Mismatch($"'{expected.Name}' has an unexpected category", expected.Levels, found.Levels);
+        }
+
+        return Array.ConvertAll(found.Numbers, code => double.IsNaN(code) ? code : codes[(int)code]);
+
+        bool IsExpected(double code) => double.IsInteger(code) && code >= 0 && code < codes.Length && codes[(int)code] >= 0;
     }
 }

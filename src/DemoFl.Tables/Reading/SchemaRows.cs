@@ -191,7 +191,8 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Whether the field's column exists and its value in the current row is missing.</summary>
-    public bool IsMissing(int field) => IsKept(field) ? double.IsNaN(_values[field]) : HasColumn(field) && _table.IsMissing(_columns[field]);
+    public bool IsMissing(int field) =>
+        IsKept(field) ? double.IsNaN(_values[field]) : HasColumn(field) && _table.IsMissing(_columns[field]);
 
     /// <summary>The current row's cell as text; empty if the column is absent.</summary>
     public string TextOf(int field)

@@ -24,6 +24,16 @@ public sealed class ProjectMessageTests
     }
 
     [Fact]
+    public async Task Propose_SchemaHasAKeptColumn_IsRefused()
+    {
+        await using var service = await ProjectService.StartAsync(sites: 0);
+        string schema = service.Folder.Write("kept.json", """{"fields": [{"name": "z", "type": "number", "keptBy": "0"}]}""");
+        string[] keys = ["--set=ends=2999-12-31", $"--set=schema={schema}"];
+
+        await AssertSaysAsync("The schema has kept columns", [.. Propose.Split(' '), .. keys, .. service.Connection]);
+    }
+
+    [Fact]
     public Task Rehearsal_NamesAProject_IsToldToSubmitIt() =>
         AssertSaysAsync("project is set, and only a service has projects.", ["run", "--set=project=trial"]);
 

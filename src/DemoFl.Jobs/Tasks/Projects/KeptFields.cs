@@ -96,7 +96,7 @@ internal static class KeptFields
         switch (TaskRegistry.Answering(job.Declaration))
         {
             case PlanTask:
-                var plan = StudyPlan.Find(job.Plan) ?? throw new InvalidDataException("The plan is invalid.");
+                var plan = StudyPlan.Find(job.Plan) ?? throw new InvalidDataException();
                 var fields = ProjectRows.SchemaOf(plan.Schema).Fields;
                 return plan.Questions.SelectMany(question => plan.FieldsOf(question)).Select(index => fields[index]);
             case FunctionsTask:

@@ -222,7 +222,7 @@ internal sealed class ProjectFile
         var schema = TableSchema.Read(!File.Exists(located) && File.Exists(beside) ? beside : located);
         if (schema.Fields.Any(field => field.KeptBy is not null))
         {
-            _errors.Add(new SettingError(_given["schema"].Place, "the schema has kept columns, which no new project has. Remove them."));
+            _errors.Add(new SettingError(null, "The schema has kept columns, which no new project has. Remove them."));
         }
 
         return schema;

@@ -88,6 +88,13 @@ internal static class ProjectKeys
             ? new ProjectRules(terms, terms.Scope).ObjectionTo(announced)
             : $"its sites are {string.Join(", ", terms.Sites)}; name only those, or leave sites out";
         string? refusal = objection is null ? description.Objection : $"The job does not fit the project {terms.Name}: {objection}.";
-        return KeptFields.Apply(job with { Description = description with { Project = terms.Text, Objection = refusal } }, values, announced);
+        return KeptFields.Apply(
+            job with
+            {
+                Description = description with { Project = terms.Text, Objection = refusal },
+            },
+            values,
+            announced
+        );
     }
 }

@@ -95,7 +95,7 @@ class Study:
     def __init__(self, service):
         self.service = service
         self.analyst = service.analyst
-        self.pool = service.enter_context(ThreadPoolExecutor(1))
+        self.pool = ThreadPoolExecutor()
         self.code = service.folder / "code"
 
     def rows(self):
@@ -135,7 +135,7 @@ class Study:
         assert "kept-columns" in [diagnostic.code for diagnostic in result.diagnostics]
 
     def folder(self, project, site):
-        return self.service.folder / site / "workspaces" / self.analyst.project(project).info["id"] / site
+        return self.service.folder / site / "workspaces" / self.analyst.project(project).info()["id"] / site
 
     def steward(self, site, project, *arguments):
         return json.loads(self.service.run("node", "project", project, *arguments, f"--state={site}", "--json"))["projects"][0]
@@ -149,7 +149,20 @@ def write_table(folder, site, seed):
 
 
 @pytest.fixture(scope="module")
-def study(tmp_path_factory, command_host):
+def program(tmp_path_factory, command_host):
+    """The program as `demofl` on the PATH. A driver reads its input, so it gets a process of its own."""
+    script = tmp_path_factory.mktemp("bin") / "demofl"
+    usual = shlex.join(command())
+    script.write_text(f'#!/bin/sh\n[ "$1" != drive ] || exec {command_host.program if command_host else usual} "$@"\nexec {usual} "$@"\n')
+    script.chmod(0o755)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("DEMOFL", str(script))
+        patch.setenv("PATH", str(script.parent), prepend=os.pathsep)
+        yield
+
+
+@pytest.fixture(scope="module")
+def study(tmp_path_factory, command_host, program):
     folder = tmp_path_factory.mktemp("study")
     (folder / "outside").mkdir()
     (folder / "outside" / "precious").write_bytes(bytes(5_000_000))
@@ -162,9 +175,9 @@ def study(tmp_path_factory, command_host):
             write_table(folder, site, seed=0)
             options = [f"--data={site}.csv", *interpreters, f"--code-env=OUTSIDE={folder / 'outside'}"]
             # Only the node that is killed needs a process of its own.
-            program = shlex.split(command_host.program) if command_host and site == "north" else command()
+            words = shlex.split(command_host.program) if command_host and site == "north" else command()
             identity = [f"--server={service.address}", f"--name={site}", f"--keys={site}", "--stay"]
-            service.start(site, [*program, "node", *identity, *options, *FOLLOW])
+            service.start(site, [*words, "node", *identity, *options, *FOLLOW])
         study = Study(service)
         first = study.start(study.propose("first"), "read")
         for site in SITES:
@@ -260,7 +273,7 @@ def test_training_code_reads_the_files_and_columns_that_functions_have_left(stud
     (tmp_path / "trainer.py").write_text(TRAINER)
 
     start = {"w": np.zeros(1, np.float32)}
-    job = study.analyst.submit(project=project, schema=schema, code=tmp_path, start=start, rounds=1, clip=100, evaluate=False)
+    job = study.analyst.submit(project=project, schema=schema, code=tmp_path, start=start, rounds=1, evaluate=False)
     for site in SITES:
         study.approve(site, "class Trainer")
 
@@ -283,16 +296,12 @@ def test_a_changed_table_refuses_its_columns_and_blocks_its_files(study):
     study.check_regression(project, study.call(project, "powers", exponent=2), exponent=2)
 
 
-def test_the_combat_example_equals_sva_and_lm(tmp_path, monkeypatch):
+def test_the_combat_example_equals_sva_and_lm(tmp_path, monkeypatch, program):
     needs = 'quit(status = !all(c("jsonlite", "processx", "sva") %in% .packages(all.available = TRUE)))'
     if not shutil.which("Rscript") or subprocess.run(["Rscript", "-e", needs]).returncode != 0:
         pytest.skip("needs R with jsonlite, processx and sva: run scripts/test-deps --r")
     subprocess.run(["R", "CMD", "INSTALL", "--no-docs", f"--library={tmp_path}", ROOT / "src" / "r"], check=True, capture_output=True)
     monkeypatch.setenv("R_LIBS", str(tmp_path), prepend=os.pathsep)
-    (tmp_path / "bin").mkdir()
-    (tmp_path / "bin" / "demofl").write_text(f'#!/bin/sh\nexec {shlex.join(command())} "$@"\n')
-    (tmp_path / "bin" / "demofl").chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     shutil.copytree(ROOT / "examples" / "combat", tmp_path / "combat", ignore=shutil.ignore_patterns("data", "results"))
 
     with Ports() as ports:
