@@ -131,7 +131,7 @@ class Study:
         result = self.analyst.run(project=project, schema=schema, task="regression", formula="dose ~ power", progress=False)
         rows = self.rows()
         expected = np.polyfit(rows["age"] ** exponent, rows["dose"], 1)[::-1]
-        np.testing.assert_allclose(list(result.tables["coefficients"]["estimate"]), expected, rtol=1e-9)
+        np.testing.assert_allclose(list(result.tables["coefficients"]["coefficient"]), expected, rtol=1e-9)
         assert "kept-columns" in [diagnostic.code for diagnostic in result.diagnostics]
 
     def folder(self, project, site):
