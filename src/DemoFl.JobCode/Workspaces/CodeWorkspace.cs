@@ -3,7 +3,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.JobCode;
 
-/// <summary>A workspace as one job's code has it. Once the code has had the files, the job ends if they may not be used. Thread-safe.</summary>
+/// <summary>A workspace as one job's code has it. The job ends if files that it has had may no longer be used. Thread-safe.</summary>
 /// <param name="workspace">The project's workspace.</param>
 /// <param name="writer">The job's code; null for a party's own functions, which get no files.</param>
 internal sealed class CodeWorkspace(Workspace workspace, WorkspaceWriter? writer)

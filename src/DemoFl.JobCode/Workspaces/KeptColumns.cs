@@ -67,7 +67,7 @@ internal sealed class KeptColumns(Workspace workspace, Func<SchemaField[]> annou
             if (call is null || call.Data != workspace.Digest())
             {
                 string cause = call is null ? "the project has not kept that version of" : "its table has changed since it kept";
-                return $"{cause} the column '{TextTable.Printable(field.Name)}'; call its function in a new job, and use that call's schema";
+                return $"{cause} the column '{TextTable.Printable(field.Name)}'; call its function in a new job, and use its schema";
             }
         }
 

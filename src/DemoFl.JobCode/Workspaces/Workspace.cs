@@ -25,7 +25,7 @@ internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, 
 
     public string Digest() => digest();
 
-    /// <summary>The record; null if the workspace is empty. It is emptied first if the project has lost a column since it was written.</summary>
+    /// <summary>The record; null if the workspace is empty. It is emptied first if the project has since lost a column.</summary>
     public WorkspaceRecord? Current()
     {
         var record = folder.Read();
