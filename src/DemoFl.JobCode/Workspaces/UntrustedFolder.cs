@@ -72,7 +72,9 @@ internal static class UntrustedFolder
     /// <summary>Its complaints are dropped, because the names in them may be patients' data.</summary>
     private static void Run(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardError = true })!;
+        var start = StartInfo.Of(program, arguments);
+        start.RedirectStandardError = true;
+        using var process = Process.Start(start)!;
         process.StandardError.BaseStream.CopyTo(Stream.Null);
         process.WaitForExit();
     }

@@ -149,6 +149,7 @@ CODES = {
     "job-path-ambiguous": ("warning", "analyst"),
     "jobs-expose-site": ("warning", "analyst"),
     "keep-jobs-differs": ("warning", "operator"),
+    "kept-columns": ("note", "analyst"),
     "key-used-elsewhere": ("warning", "owner"),
     "kit-settings-unused": ("warning", "owner"),
     "ledger-batch-unused": ("warning", "analyst"),
@@ -372,4 +373,5 @@ CODES = {
     "weights-not-robust": ("warning", "analyst"),
     "weights-not-rounded": ("warning", "analyst"),
     "weights-unchanged": ("warning", "owner"),
+    "workspace-not-removed": ("warning", "owner"),
 }
