@@ -9,8 +9,15 @@ namespace DemoFl.Hosting.Code;
 internal sealed class SampleSite : ISampleSite, IAsyncDisposable
 {
     private readonly FunctionsProcess _process;
+    private readonly string _workspace;
 
-    private SampleSite(FunctionsProcess process) => _process = process;
+    private SampleSite(FunctionsProcess process, string workspace)
+    {
+        _process = process;
+        _workspace = workspace;
+    }
+
+    public bool HasFiles => Directory.EnumerateFileSystemEntries(_workspace).Any();
 
     /// <inheritdoc cref="FunctionsProcess.Functions"/>
     public IReadOnlyList<MarkedFunction> Functions => _process.Functions;
@@ -34,26 +41,33 @@ internal sealed class SampleSite : ISampleSite, IAsyncDisposable
     {
         string spec = path is null ? "" : DataSettings.OwnCodeSpec(path);
         settings = CodeRehearsal.OnData(await CodeRehearsal.CompleteAsync(settings, cancellation), spec);
+        string workspace = Directory.CreateTempSubdirectory("demofl.").FullName;
         var process = new FunctionsProcess(code, settings)
         {
             Table = table,
             Data = settings.Service is null ? DataSettings.CodePathOf(spec) : null,
             Output = output,
             IsSample = true,
+            Workspace = () => workspace,
         };
+        var site = new SampleSite(process, workspace);
         try
         {
             await process.StartAsync(cancellation);
-            return new SampleSite(process);
+            return site;
         }
         catch
         {
-            await process.DisposeAsync();
+            await site.DisposeAsync();
             throw;
         }
     }
 
     public Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation) => _process.RunAsync(run, cancellation);
 
-    public ValueTask DisposeAsync() => _process.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _process.DisposeAsync();
+        CodeFolders.Remove(_workspace);
+    }
 }
