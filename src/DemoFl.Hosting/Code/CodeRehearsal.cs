@@ -100,7 +100,7 @@ internal sealed class CodeRehearsal(CodeArchive code, CodeSite site) : IAsyncDis
                 await process.Exit.WaitAsync(_stop.Token);
             }
 
-            failed(ReasonOf(code, process.LastLine));
+            failed(ReasonOf(code, site.Redact(process.LastLine)));
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {

@@ -82,9 +82,12 @@ internal sealed class TrainingAdmission(NodeHost host, JobConsent consent, ILogg
         var store = new CodeStore(host.Owner.State, data);
         string ofTable = table is null ? "" : $"-{OwnerRequest.IdOf(offer.Terms.Plan)}";
 
+        // The state may hold rows that another account could read.
+        string ofService = runtime.Service is { } service ? $"-{service.Id}" : "";
+
         // The state may hold copies from a workspace, so only that project's jobs continue it.
         string ofProject = consent.Projects.Of(offer) is { Terms.Scope.HasWorkspace: true } project ? $".{project.Id}" : "";
-        var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash + ofProject, ofTable);
+        var folder = new CodeJobFolder(store, host.Name, offer.Run, code.Hash + ofService + ofProject, ofTable);
         return new TrainingTerms(host.Name, code, store, request, folder)
         {
             CompareTable = table is null ? null : table.Log.CompareAgain,

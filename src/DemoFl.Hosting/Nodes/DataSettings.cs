@@ -141,7 +141,12 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
         var trainers = Specs.Values.Where(IsTrainer);
         var sockets = trainers.Select(spec => spec.Split(':', 3) is [_, "unix", var path] ? path : null);
         var others = Specs.Values.Select(PathOf).Where(path => path is not null && !(showsData && Encloses(path, data)));
-        var credentials = Specs.Values.SelectMany(spec => ServiceOf(spec)?.Files ?? []);
+
+        // The sockets to a service and its password lie in the temporary folder while a job starts.
+        var credentials = Specs
+            .Values.Select(ServiceOf)
+            .OfType<DataService>()
+            .SelectMany(service => service.Files.Append(Path.GetTempPath()));
         string?[] own = [owner.Keys, owner.State, owner.PolicyFile, .. keys, .. logs, .. sockets, .. others];
         var located = own.OfType<string>().Concat(credentials).Select(Tables.HomePath.Locate);
 

@@ -159,12 +159,16 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
 
     private bool NeedsApproval(JobOffer job)
     {
+        // A data service cannot be compared with its state at an earlier answer. Site functions have a request of their own.
+        bool trainsWithCode = job.Terms.CodeSha256 is not "" && !job.Declaration.CallsFunctions();
+        if (trainsWithCode && host.Data.ServiceNamed(job.Dataset) is { } service && (service.AsksForEachJob || job.Project is ""))
+        {
+            return true;
+        }
+
         if (job.Project is not "")
         {
-            // A data service cannot be compared with its state at an earlier answer. Site functions have a request of their own.
-            return job.Terms.CodeSha256 is not ""
-                && !job.Declaration.CallsFunctions()
-                && host.Data.ServiceNamed(job.Dataset) is { AsksForEachJob: true };
+            return false;
         }
 
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);

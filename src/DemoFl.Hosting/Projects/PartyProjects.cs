@@ -261,15 +261,20 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     {
         var source = project.Place;
         var request = source.Approvals.Find(project.Terms.Request);
-        if (request is null)
+
+        // An approval for one address and account does not hold for another.
+        var service = host.Data.ServiceNamed(offer.Dataset);
+        string version = service?.Id ?? "";
+        if (request is null || request.Version != version)
         {
             var table = project.Terms.Schema is null ? null : TableAtJoin(offer, project);
             var review = new ProjectReview(project, table is null ? null : OpenTable(offer), table)
             {
                 RunsFunctions = host.Data.TakesCode || host.OwnFunctions is not null,
             };
-            request = ServiceReview.AddTo(review.ToRequest(), host.Data.ServiceNamed(offer.Dataset)) with
+            request = ServiceReview.AddTo(review.ToRequest(), service) with
             {
+                Version = version,
                 Author = offer.Brief.Author,
                 Guarantee = new OwnerGuarantee(host, _name, offer).OfJob(project.Terms.Sites),
             };

@@ -34,8 +34,12 @@ internal sealed class DataService
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     /// <summary>Stands for the data in approvals, and for a job's duration. A new password leaves it as it is.</summary>
-    public string Id => OwnerRequest.IdOf($"{Address}\n{Database}\n{User}");
+    public string Id => OwnerRequest.IdOf($"{Address}\n{Database}\n{User}\n{Password is null}");
 
-    /// <summary>A text of the code's without the password, which a driver's error may quote.</summary>
-    public string Redact(string text) => Password is null ? text : text.Replace(Password, "[password]", StringComparison.Ordinal);
+    /// <summary>A text of the code's without the password, which a driver's error may quote, also within a URL.</summary>
+    public string Redact(string text)
+    {
+        string[] forms = Password is null ? [] : [Password, Uri.EscapeDataString(Password)];
+        return forms.Aggregate(text, (rest, form) => rest.Replace(form, "[password]", StringComparison.Ordinal));
+    }
 }

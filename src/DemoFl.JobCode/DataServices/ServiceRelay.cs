@@ -13,6 +13,9 @@ internal sealed class ServiceRelay : IDisposable
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
+    /// <summary>Each closed connection holds one of the machine's ports for a minute, so code must not open them without a pause.</summary>
+    private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(10);
+
     private readonly DataService _service;
     private readonly CancellationTokenSource _stop = new();
     private int _connections;
@@ -90,11 +93,16 @@ internal sealed class ServiceRelay : IDisposable
                 while (true)
                 {
                     _ = ServeAsync(await listener.AcceptAsync(stop), stop);
+                    await Task.Delay(Pace, stop);
                 }
             }
-            catch (Exception e) when (IsEnd(e))
+            catch (OperationCanceledException)
             {
-                // The code has ended, or its further connections now fail.
+                // The code has ended.
+            }
+            catch (SocketException e)
+            {
+                Warn($"the job's code can open no further connection to {_service.Address} ({e.Message})");
             }
         }
     }

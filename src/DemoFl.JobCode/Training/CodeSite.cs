@@ -112,7 +112,7 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         {
             Variables = variables,
             Grace = runtime.IsConfined ? TimeSpan.Zero : SupervisorGrace,
-            OnLine = Rehearsal,
+            OnLine = Rehearsal is null ? null : line => Rehearsal(Redact(line)),
         };
         starting();
         _runtime = runtime;

@@ -82,12 +82,37 @@ public sealed class DataServiceTests : CodeFolderTests
     {
         var approved = RequestFor($"{Address}user: reader");
 
-        Assert.True(approved.Covers(RequestFor($"{Address}user: reader\npassword-variable: PATH")));
+        var withPassword = RequestFor($"{Address}user: reader\npassword-variable: PATH");
+        Assert.False(approved.Covers(withPassword));
+        Assert.True(withPassword.Covers(RequestFor($"{Address}user: reader\npassword-variable: HOME")));
         Assert.False(approved.Covers(RequestFor($"{Address}user: admin")));
         Assert.False(CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings()).Covers(approved));
 
         OwnerRequest RequestFor(string text) =>
             CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings { Service = ServiceFile.Read(Write("service.yaml", text)) });
+    }
+
+    [Fact]
+    public void Redact_PasswordInAUrl_IsReplacedToo()
+    {
+        var service = new DataService
+        {
+            Host = "db.invalid",
+            Port = 1,
+            Password = "p@ss/word",
+        };
+
+        Assert.Equal("[password] at db://a:[password]@db", service.Redact("p@ss/word at db://a:p%40ss%2Fword@db"));
+    }
+
+    [Fact]
+    public void CodeFor_AnotherDatasetBesideAService_HidesTheFolderOfItsSockets()
+    {
+        using var owner = new DataOwner(null, Folder["state"]);
+
+        var hidden = DataOf(Address, new CodeSettings()).CodeFor(owner, Folder["other"]).Hidden;
+
+        Assert.Contains(Path.GetTempPath(), hidden);
     }
 
     [Fact]

@@ -247,6 +247,17 @@ def test_each_job_of_a_project_asks_unless_the_owner_has_waived_that(owners):
         assert "read-only account" in requests[-1][1]
         assert demofl.safetensors.load(finish(job).model_path)["w"] == pytest.approx([2])
 
+        job = service.analyst.submit(code="training", sites=SITES, rounds=1, sample_data=datasets_in(owners)["south"], heartbeat="9s")
+        assert [approve(service, site)[0] for site in SITES] == ["job"] * 3
+        finish(job)
+
+        service.kill("north")
+        other = variant(owners, "north", lambda text: text.replace("database: ", "database: other_"))
+        service.start_node("north", f"--data={other}", f"--code-python={sys.executable}")
+        service.analyst.submit(code="training", project=project, rounds=1, sample_data=datasets_in(owners)["south"])
+        kind, text = approve(service, "north")
+        assert kind == "project" and "database other_" in text
+
 
 def test_code_in_r_reaches_mariadb_with_a_verified_name(tls, tmp_path, capfd):
     port = example_module().free_port()
