@@ -9,9 +9,9 @@ internal sealed record KubeMetadata(string? Name, Dictionary<string, string>? La
 
 internal sealed record KubeJob(KubeMetadata Metadata, KubeJobSpec Spec, KubeJobStatus? Status = null)
 {
-    public string ApiVersion => "batch/v1";
+    public string ApiVersion { get; } = "batch/v1";
 
-    public string Kind => "Job";
+    public string Kind { get; } = "Job";
 }
 
 internal sealed record KubeJobSpec(KubePod Template, int BackoffLimit, int TtlSecondsAfterFinished);
