@@ -86,11 +86,13 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
         string? path = code is null ? null : host.Data.PathForCode(SpecOf(offer));
         var settings = path is null ? host.Data.Code : RuntimeOf(offer).CodeFor(host.Owner, path, showsData: request.Schema is null);
         var kept = consent.Projects.Workspaces.ColumnsOf(offer);
+        var workspace = consent.Projects.Workspaces.ForCode(offer, path);
         var data = new SiteData
         {
             Handover = HandoverOf(request),
             Source = () => datasets.Find(offer.Dataset)!.With(kept).ViewFor(party, host.MinRows, host.KeepsBook).LoggedSource(),
             LastWrite = () => datasets.Find(offer.Dataset)!.LastWrite(),
+            DatasetDigest = workspace is null ? null : workspace.Workspace.Digest,
             Offered = request.Schema is null && settings.Service is null ? path : null,
             Service = settings.Service,
             Hidden = settings.Hidden,
@@ -107,7 +109,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
             KeepsBook = host.KeepsBook,
             OwnFunctions = host.OwnFunctions,
             Rehearsal = host.Rehearsal,
-            Workspace = consent.Projects.Workspaces.ForCode(offer, path),
+            Workspace = workspace,
         };
     }
 

@@ -25,7 +25,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
     private bool _hasRows;
     private string[] _withheld = [];
     private TimeSpan _deadline;
-    private int _rows;
+    private TableValue? _table;
 
     /// <summary>The marked functions; null if this machine cannot run them.</summary>
     public IReadOnlyList<MarkedFunction>? Marks { get; private set; }
@@ -119,7 +119,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         var mark = Marks!.First(known => known.Name == request.Function);
         if (mark.IsKept)
         {
-            return KeptLayoutOf(run.Function, result.Value);
+            return await KeptLayoutAsync(run, result.Value, cancel);
         }
 
         var layout = ResultLayout.Of(result.Value, maxRows);
@@ -195,17 +195,22 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
-    private KeptLayout KeptLayoutOf(string function, CallValue? result)
+    private async Task<KeptLayout> KeptLayoutAsync(SampleRun run, CallValue? result, CancellationToken cancel)
     {
         var layout = new KeptLayout(result);
         try
         {
-            layout.ColumnsOf(result, _rows);
+            var columns = layout.ColumnsOf(result, _table!.Rows);
+            if (!_functions!.HasFiles)
+            {
+                await new RowOrderCheck(_functions, run, _table, layout, _deadline).RunAsync(columns, cancel);
+            }
+
             return layout;
         }
         catch (CallFaultException e)
         {
-            throw Failure(function, e.Fault, e.Detail);
+            throw Failure(run.Function, e.Fault, e.Detail);
         }
     }
 
@@ -231,7 +236,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         _deadline = request.CallDeadline;
         _withheld = request.Schema is null ? [] : new TableHandover(request).WithheldNames;
         var table = ReadTable(request, options.Sample);
-        _rows = table?.Value.Rows ?? 0;
+        _table = table?.Value;
         Schema = request.Schema;
         string? path = table is null ? options.Sample : null;
         var splits = table is null ? [] : SampleSplit.Of(table, request);

@@ -6,6 +6,7 @@ using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Storage;
+using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Projects;
 
@@ -36,9 +37,15 @@ internal sealed class DatasetDigests(NodeHost host)
         var (table, options) = Datasets.TableOf(spec);
         string mapping = Datasets.MappingPathOf(spec) is { } file ? HashOf(file) : "";
         string columns = string.Join('\n', host.Owner.Policy?.Columns?.Order(StringComparer.Ordinal).AsEnumerable() ?? []);
-        string text = $"{HashOf(table)}\n{mapping}\n{options.Mark}\n{options.Encoding?.WebName}\n{options.Sheet}\n{columns}";
-        return $"{Hash256.Of(Encoding.UTF8.GetBytes(text))}";
+        string reading = $"{options.HasNames}\n{options.Mark}\n{options.Encoding?.WebName}\n{options.Sheet}";
+        return $"{Hash256.Of(Encoding.UTF8.GetBytes($"{ContentOf(table)}\n{mapping}\n{reading}\n{columns}"))}";
     }
+
+    /// <summary>In a Parquet folder, the parts' paths decide the order of the rows, and hold the values of the partitions.</summary>
+    private string ContentOf(string table) =>
+        Directory.Exists(table)
+            ? string.Concat(ParquetParts.In(table).Select(part => $"{Path.GetRelativePath(table, part.Path)}\0{HashOf(part.Path)}\0"))
+            : HashOf(table);
 
     private string HashOf(string path)
     {

@@ -248,10 +248,17 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             return "it is not among the project's sites";
         }
 
-        bool isTable = Datasets.IsTable(host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed]);
+        string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
+        bool isTable = Datasets.IsTable(spec);
         if (terms.Schema is not null && !isTable)
         {
             return "the project has a schema, and its owner does not offer this dataset as a table";
+        }
+
+        if (terms.Scope.HasWorkspace && isTable && Tables.QueryFile.IsOne(Datasets.TableOf(spec).Path))
+        {
+            return "its table is an SQL query, whose rows can change or move unnoticed; "
+                + "propose the project without max-workspace and max-kept-columns, or ask its owner to export the table to a file";
         }
 
         return ObjectionTo(offer, terms, terms.Scope);

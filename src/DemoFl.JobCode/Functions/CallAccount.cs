@@ -127,9 +127,9 @@ internal sealed class CallAccount
         Numbers += call.Layout.Numbers;
     }
 
-    /// <summary>Stores the checked result of the charged call.</summary>
+    /// <summary>Returns the digest of a result that the charged call may have.</summary>
     /// <exception cref="CallFaultException">The call was answered before with another result, which has been deleted.</exception>
-    public void Store(CallValue result)
+    public string RequireRepeatable(CallValue result)
     {
         string digest = SiteData.DigestOf(result);
         if (_answered.GetValueOrDefault(_last!.Sha256) is { } earlier && earlier.ResultSha256 != digest)
@@ -137,6 +137,14 @@ internal sealed class CallAccount
             throw new CallFaultException(CallFault.NotRepeatable, $"the result differs from that of the same call {earlier.Number}");
         }
 
+        return digest;
+    }
+
+    /// <summary>Stores the checked result of the charged call.</summary>
+    /// <inheritdoc cref="RequireRepeatable" path="/exception"/>
+    public void Store(CallValue result)
+    {
+        string digest = RequireRepeatable(result);
         var stored = new MapValue { ["call"] = ArrayValue.Of(Calls), ["result"] = result };
         if (!Directory.Exists(_results))
         {
@@ -144,8 +152,8 @@ internal sealed class CallAccount
             SyncAncestors(_results);
         }
 
-        DurableFile.Write(PathOf(_last), file => ValueFormat.Write(file, stored), Private);
-        Append(_last with { Outcome = LoggedCall.Answered, ResultSha256 = digest });
+        DurableFile.Write(PathOf(_last!), file => ValueFormat.Write(file, stored), Private);
+        Append(_last! with { Outcome = LoggedCall.Answered, ResultSha256 = digest });
     }
 
     /// <summary>Ends the charged call, so that repeating it is a new one.</summary>

@@ -220,7 +220,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
             {
                 Permit.Require();
                 RequireUnchanged(account.Job!, stop);
-                result = keeping.Store(result, account.Job!.Data, stop);
+                result = keeping.Store(result, account, stop);
             }
 
             call.Layout.Check(result, sites);

@@ -106,7 +106,7 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     /// <summary>The folder of the code's workspace, or null. A rehearsal's lasts as long as its job.</summary>
     /// <inheritdoc cref="CodeWorkspace.OpenFiles" path="/exception"/>
     public string? OpenWorkspace() =>
-        Rehearsal is null ? Workspace?.OpenFiles() : Directory.CreateDirectory(Path.Combine(Results, "workspace")).FullName;
+        Rehearsal is null ? Workspace?.OpenFiles(Data.DataOfTable) : Directory.CreateDirectory(Path.Combine(Results, "workspace")).FullName;
 
     public LoggedJob ToLog(string data) =>
         new()

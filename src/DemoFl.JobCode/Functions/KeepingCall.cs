@@ -32,12 +32,12 @@ internal sealed class KeepingCall(FunctionsOffer job, FunctionCall call, KeptLay
         job.Workspace?.Workspace.RequireRoomFor(layout, Version);
     }
 
-    /// <summary>Stores a function's result, and returns the result that may leave the site.</summary>
+    /// <summary>Stores a function's result, and returns the call's. Only the version in that leaves the site.</summary>
     /// <param name="result">The function's result.</param>
-    /// <param name="pinned">The digest of the table that the function was given.</param>
+    /// <param name="account">Has the digests of the table that the function was given, and of the call's earlier result.</param>
     /// <param name="cancellation">Interrupts the reading of the table.</param>
-    /// <exception cref="CallFaultException">The result does not fit the layout, or the table has changed.</exception>
-    public MapValue Store(CallValue? result, string pinned, CancellationToken cancellation)
+    /// <exception cref="CallFaultException">The result does not fit the layout or an earlier one, or the table has changed.</exception>
+    public MapValue Store(CallValue? result, CallAccount account, CancellationToken cancellation)
     {
         var columns = layout.ColumnsOf(result, job.Data.Table!.Value.Rows);
         if (job.Workspace is not { Workspace: var workspace, Writer: var writer })
@@ -45,17 +45,22 @@ internal sealed class KeepingCall(FunctionsOffer job, FunctionCall call, KeptLay
             return KeptLayout.ResultFor(Version);
         }
 
+        // A repeated call must not give its version other values, even after the workspace has been emptied.
+        var kept = KeptLayout.ResultFor(Version);
+        kept.Items["columns"] = new TextValue(SiteData.DigestOf(new TableValue(job.Data.Table.Value.Rows, columns)));
+        account.RequireRepeatable(kept);
+
         // Rows outside the cohort may have moved since the job began, so the places are found anew, between two equal digests.
         string data = workspace.Digest();
         var table = job.Data.Handover!.Read(job.Data.Source(), cancellation);
-        if (SiteData.DigestOf(table.Value) != pinned || workspace.Digest() != data)
+        if (SiteData.DigestOf(table.Value) != account.Job!.Data || workspace.Digest() != data)
         {
             throw new CallFaultException(CallFault.DataChanged, "the data differs from that of the job's first call");
         }
 
         var whole = new TableValue(table.AllRows, Array.ConvertAll(columns, column => ForAllRows(column, table)));
         workspace.Keep(new KeptCall(Version, data, Array.ConvertAll(columns, column => column.Name)), whole, writer);
-        return KeptLayout.ResultFor(Version);
+        return kept;
     }
 
     /// <summary>The column is missing in the rows outside the job's cohort.</summary>

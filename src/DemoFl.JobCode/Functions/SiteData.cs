@@ -25,6 +25,9 @@ internal sealed class SiteData
     /// <summary>The time at which the dataset was last written; null if that is unknown.</summary>
     public required Func<DateTime?> LastWrite { get; init; }
 
+    /// <summary>Computes the dataset's digest as a workspace records it; null if the job has no workspace.</summary>
+    public Func<string>? DatasetDigest { get; init; }
+
     /// <summary>The file or folder that the code reads itself, or null.</summary>
     public string? Offered { get; init; }
 
@@ -37,6 +40,9 @@ internal sealed class SiteData
     /// <summary>The table as <see cref="Digest"/> has last read it, or null.</summary>
     public HandedTable? Table { get; private set; }
 
+    /// <summary>The <see cref="DatasetDigest"/> from just before <see cref="Table"/> was read, or null.</summary>
+    public string? DataOfTable { get; private set; }
+
     /// <summary>The digest of the data as it is now. A table is read again only after its file has been written.</summary>
     /// <inheritdoc cref="TableHandover.Read" path="/exception"/>
     public string Digest(CancellationToken cancellation)
@@ -47,11 +53,13 @@ internal sealed class SiteData
         }
 
         var written = LastWrite();
-        if (_digest is null || written != _written)
+        string? data = DatasetDigest?.Invoke();
+        if (_digest is null || written != _written || data != DataOfTable)
         {
             Table = Handover.Read(Source(), cancellation);
             _digest = DigestOf(Table.Value);
             _written = written;
+            DataOfTable = data;
         }
 
         return _digest;

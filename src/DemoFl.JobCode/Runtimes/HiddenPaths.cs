@@ -88,7 +88,7 @@ internal sealed class HiddenPaths
         return files.FirstOrDefault(file => !Array.Exists(_searched, shown => IsInside($"{file}/", shown)));
     }
 
-    /// <summary>Hides the keys and disclosure logs that any node has left in a folder, or beside a file.</summary>
+    /// <summary>Hides the keys, disclosure logs and workspaces that any node has left in a folder, or beside a file.</summary>
     private void HideSecretsIn(string path)
     {
         string real = Links.RealPath(path);
@@ -98,7 +98,18 @@ internal sealed class HiddenPaths
         // Links are skipped, because the code can follow one only to what the sandbox shows anyway.
         var options = new EnumerationOptions { RecurseSubdirectories = isFolder, AttributesToSkip = FileAttributes.ReparsePoint };
         var entries = Directory.Exists(folder) ? Directory.EnumerateFileSystemEntries(folder, "*", options) : [];
-        _hidden.UnionWith(entries.Where(entry => entry != real && Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests"));
+        foreach (string entry in entries.Where(entry => entry != real))
+        {
+            if (Path.GetExtension(entry) is ".book" or ".key" or ".sock" or ".requests")
+            {
+                _hidden.Add(entry);
+            }
+            else if (WorkspaceFolder.IsRecord(entry) && Path.GetDirectoryName(entry) is { } workspace && workspace != folder)
+            {
+                _hidden.Add(workspace);
+            }
+        }
+
         string[] hiddenInside = [.. _hidden.Where(hidden => IsInside(hidden, real) && Path.Exists(hidden)).Order(StringComparer.Ordinal)];
         if (hiddenInside is not [])
         {

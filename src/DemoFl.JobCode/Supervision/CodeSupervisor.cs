@@ -108,7 +108,8 @@ internal sealed class CodeSupervisor(TimeProvider clock) : IAsyncDisposable
         bool isSameCode = IsSameKind(one, other) && one.Terms.CodeSha256 == other.Terms.CodeSha256;
         bool isSameData = one.Dataset == other.Dataset && one.Terms.Plan == other.Terms.Plan;
         bool isSameStart = one.Terms.StartSha256 == other.Terms.StartSha256 && one.Terms.Runtime == other.Terms.Runtime;
-        return isSameRun && isSameCode && isSameData && isSameStart;
+        bool hasSameWorkspace = one.Project == other.Project && (one.Terms.Noise is null) == (other.Terms.Noise is null);
+        return isSameRun && isSameCode && isSameData && isSameStart && hasSameWorkspace;
     }
 
     private static bool IsSameKind(JobOffer one, JobOffer other) => one.Declaration.CallsFunctions() == other.Declaration.CallsFunctions();

@@ -67,11 +67,14 @@ internal sealed class CodeJobFolder(CodeStore store, string node, RunId run, str
         Array.ForEach([.. store.JobFolders(node).Skip(KeptJobs).Except(open.Select(folder => folder.FullName))], Remove);
 
     /// <summary>Deletes a job's folder. A job that continues its model is then warned that the local tensors are gone.</summary>
-    public static void Remove(string folder)
+    public static void Remove(string folder) => Remove(folder, CodeFolders.Remove);
+
+    /// <inheritdoc cref="Remove(string)"/>
+    public static void Remove(string folder, Action<string> delete)
     {
         string result = Path.Combine(folder, ResultName);
         string model = File.Exists(result) && HasState(folder) ? File.ReadAllText(result) : "";
-        CodeFolders.Remove(folder);
+        delete(folder);
         if (model is not "")
         {
             File.WriteAllLines(RemovedPath(folder), RemovedBeside(folder).Append(model).TakeLast(RemovedModels));

@@ -155,8 +155,10 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     private void AddInputs(Dictionary<string, string> variables, ICodeRuntime runtime, CancellationToken cancellation)
     {
         string state = Directory.CreateDirectory(Path.Combine(folder, StateName)).FullName;
+        string? dataOfTable = null;
         if (Table is not null)
         {
+            dataOfTable = Workspace?.Workspace.Digest();
             string table = WriteTable(Table(cancellation));
             variables["DEMOFL_TABLE"] = runtime.Show(table, "/job/table");
         }
@@ -166,7 +168,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
         }
 
         variables["DEMOFL_STATE"] = runtime.Share(state, "/job/state");
-        string? files = Rehearsal is null ? Workspace?.OpenFiles() : Directory.CreateDirectory(Path.Combine(folder, "workspace")).FullName;
+        string? files = Rehearsal is null
+            ? Workspace?.OpenFiles(dataOfTable)
+            : Directory.CreateDirectory(Path.Combine(folder, "workspace")).FullName;
         CodeWorkspace.Mount(files, runtime, variables);
         if (WindowFolder is not null)
         {

@@ -39,8 +39,9 @@ internal sealed class CodeWorkspace(Workspace workspace, WorkspaceWriter? writer
     }
 
     /// <summary>The folder to show to the code; null if the project has none at this site.</summary>
-    /// <exception cref="CodeException">It is blocked or full.</exception>
-    public string? OpenFiles()
+    /// <param name="dataOfTable">The dataset's digest from before the code's table was read; null if the code gets no table.</param>
+    /// <exception cref="CodeException">It is blocked or full, or that table is out of date.</exception>
+    public string? OpenFiles(string? dataOfTable)
     {
         using var scope = _gate.EnterScope();
         try
@@ -52,6 +53,11 @@ internal sealed class CodeWorkspace(Workspace workspace, WorkspaceWriter? writer
 
             workspace.RequireUnblocked();
             var record = workspace.Enter(writer);
+            if (dataOfTable is not null && dataOfTable != record.Data)
+            {
+                throw new NoAnswerException("its table has changed while the job's code was starting; submit the job again");
+            }
+
             _opened ??= (record.Id, record.Data);
             Require();
             return workspace.Folder.Files;

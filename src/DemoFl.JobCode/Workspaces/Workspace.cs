@@ -23,19 +23,27 @@ internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, 
 
     public ProjectConsent Project => project;
 
+    private string Book => Path.GetFullPath(project.Place.Book);
+
     public string Digest() => digest();
 
     /// <summary>The record; null if the workspace is empty. It is emptied first if the project has since lost a column.</summary>
     public WorkspaceRecord? Current()
     {
-        var record = folder.Read();
-        if (record is null || !record.Columns.Except(project.RequireScope().Columns).Any())
+        if (folder.Read() is not { } record)
         {
-            return record;
+            return null;
         }
 
-        folder.Empty();
-        return null;
+        var terms = project.RequireScope();
+        if (record.Columns.Except(terms.Columns).Any())
+        {
+            folder.Empty();
+            return null;
+        }
+
+        string book = Book;
+        return (record.Book, record.Ends) == (book, terms.Ends) ? record : Refresh(book, terms.Ends);
     }
 
     /// <summary>The reasons for which the owner must accept or empty the workspace before it is read; null if there are none.</summary>
@@ -87,8 +95,7 @@ internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, 
         if (record is null || (record.Data != data && !folder.HasFiles))
         {
             folder.Begin();
-            string book = Path.GetFullPath(project.Place.Book);
-            record = new WorkspaceRecord(WorkspaceRecord.Current, $"{Guid.NewGuid():N}", book, terms.Ends, data, 0, [], [], []);
+            record = new WorkspaceRecord(WorkspaceRecord.Current, $"{Guid.NewGuid():N}", Book, terms.Ends, data, 0, [], [], []);
         }
 
         WorkspaceWriter[] writers = writer is null ? record.Writers : [.. record.Writers.Union([writer])];
@@ -130,6 +137,20 @@ internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, 
             folder.WriteColumns(call.Version, columns);
             folder.Write(record with { Kept = [.. record.Kept, call] });
         }
+    }
+
+    /// <summary>The sweep finds the project by the disclosure log, which moves when the table is renamed.</summary>
+    private WorkspaceRecord? Refresh(string book, DateOnly ends)
+    {
+        using var scope = WorkspaceFolder.Gate.EnterScope();
+        if (folder.Read() is not { } record)
+        {
+            return null;
+        }
+
+        var refreshed = record with { Book = book, Ends = ends };
+        folder.Write(refreshed);
+        return refreshed;
     }
 
     private bool IsApproved(WorkspaceWriter writer) => new CodeStore(folder.State, writer.Dataset).ApprovesAny(writer.Code);

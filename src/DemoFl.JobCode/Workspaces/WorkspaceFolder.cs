@@ -17,6 +17,8 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
 {
     private const string Root = "workspaces";
     private const string Removed = "removed";
+    private const string RecordName = "workspace.json";
+    private const string ColumnsName = "columns";
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Held while a process reads, changes and writes any record.</summary>
@@ -28,9 +30,13 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
 
     public bool HasFiles => Directory.Exists(Files) && Directory.EnumerateFileSystemEntries(Files).Any();
 
-    private string Columns => Path.Combine(FullName, "columns");
+    private string Columns => Path.Combine(FullName, ColumnsName);
 
-    private string RecordPath => Path.Combine(FullName, "workspace.json");
+    private string RecordPath => Path.Combine(FullName, RecordName);
+
+    /// <summary>Whether a file is the record of any node's workspace. Other programs have files of that name too.</summary>
+    public static bool IsRecord(string path) =>
+        Path.GetFileName(path) == RecordName && Directory.Exists(Path.Combine(Path.GetDirectoryName(path)!, ColumnsName));
 
     public static IEnumerable<WorkspaceFolder> AllIn(string state)
     {
@@ -57,7 +63,7 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
     /// <summary>Begins an empty workspace. Files without a record have an unknown origin, and are deleted.</summary>
     public void Begin()
     {
-        Empty();
+        Discard(jobs: []);
         PrivateFolder.Create(FullName);
         Directory.CreateDirectory(Files);
         Directory.CreateDirectory(Columns);
@@ -80,19 +86,36 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
         Array.ForEach([.. Directory.GetFiles(Columns).Except(listed)], File.Delete);
     }
 
-    /// <summary>Deletes the files, the columns and the record. Code that still runs keeps only a folder that no later job sees.</summary>
+    /// <summary>
+    /// Deletes the files, the columns, the record, and the folders of the project's training jobs, whose state may hold copies. Code that
+    /// still runs keeps only folders that no later job sees.
+    /// </summary>
     /// <exception cref="IOException">Something is left. The node tries again every hour.</exception>
     public void Empty()
     {
-        if (!Directory.Exists(FullName))
+        var jobs = CodeStore.AllIn(State).SelectMany(store => store.JobFolders(Node));
+        Discard([.. jobs.Where(job => Path.GetFileName(job).Contains($".{Project}", StringComparison.Ordinal))]);
+    }
+
+    /// <summary>The workspace moves last, so that the sweep still finds it after an interruption.</summary>
+    private void Discard(string[] jobs)
+    {
+        List<string> moved = [];
+        Array.ForEach(jobs, job => CodeJobFolder.Remove(job, MoveAside));
+        if (Directory.Exists(FullName))
         {
-            return;
+            MoveAside(FullName);
         }
 
-        string removed = Path.Combine(PrivateFolder.Create(Path.Combine(State, Root, Removed)).FullName, $"{Guid.NewGuid():N}");
-        Directory.Move(FullName, removed);
-        DurableFile.SyncDirectory(Path.GetDirectoryName(FullName)!);
-        UntrustedFolder.Delete(removed);
+        moved.ForEach(UntrustedFolder.Delete);
+
+        void MoveAside(string folder)
+        {
+            string removed = Path.Combine(PrivateFolder.Create(Path.Combine(State, Root, Removed)).FullName, $"{Guid.NewGuid():N}");
+            Directory.Move(folder, removed);
+            DurableFile.SyncDirectory(Path.GetDirectoryName(folder)!);
+            moved.Add(removed);
+        }
     }
 
     private static string[] FoldersIn(string folder) => Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];

@@ -135,16 +135,17 @@ internal sealed class KeptLayout : ResultLayout
             : found.Numbers;
     }
 
+    /// <summary>The declared categories are compared, or a layout that leaves one out would tell whether a row has it.</summary>
     private static double[] Recoded(ValueColumn expected, ValueColumn found)
     {
         int[] codes = Array.ConvertAll(found.Levels, level => Array.IndexOf(expected.Levels, level));
-        if (!Array.TrueForAll(found.Numbers, code => double.IsNaN(code) || IsExpected(code)))
+        if (codes.Contains(-1) || !Array.TrueForAll(found.Numbers, code => double.IsNaN(code) || IsDeclared(code)))
         {
             throw Mismatch($"'{expected.Name}' has an unexpected category", expected.Levels, found.Levels);
         }
 
         return Array.ConvertAll(found.Numbers, code => double.IsNaN(code) ? code : codes[(int)code]);
 
-        bool IsExpected(double code) => double.IsInteger(code) && code >= 0 && code < codes.Length && codes[(int)code] >= 0;
+        bool IsDeclared(double code) => double.IsInteger(code) && code >= 0 && code < codes.Length;
     }
 }

@@ -56,6 +56,20 @@ public sealed class CodeSupervisorTests
         Assert.False(other.IsClosed);
     }
 
+    [Theory]
+    [InlineData("another", false)]
+    [InlineData("", false)]
+    [InlineData("first", true)]
+    public async Task Open_ItsRunInAnotherProjectOrWithNoise_ReplacesAJob(string project, bool hasNoise)
+    {
+        await using var supervisor = new CodeSupervisor(TimeProvider.System);
+        var job = Open(supervisor, OfferOf(1, isTraining: true) with { Project = "first" });
+        var terms = job.Offer.Terms with { Noise = hasNoise ? new NoiseTerms(1000, 9, 1, PrivacyUnit.Record) : null };
+
+        Assert.NotSame(job, Open(supervisor, job.Offer with { Project = project, Terms = terms }));
+        Assert.True(job.IsClosed);
+    }
+
     [Fact]
     public async Task Open_WhileOthersClose_WaitsOnlyForItsOwnKindAndIgnoresTheirFailure()
     {

@@ -25,6 +25,14 @@ public sealed class KeptLayoutTests
         Assert.Equal(fault, Assert.Throws<CallFaultException>(() => Layout.ColumnsOf(result, rows)).Fault.Code);
     }
 
+    [Fact]
+    public void ColumnsOf_LayoutLacksACategoryThatNoRowHas_IsAFault()
+    {
+        var result = new TableValue(1, [Band with { Levels = ["low", "high", "rare"], Numbers = [0] }]);
+
+        Assert.Equal(CallFault.Layout, Assert.Throws<CallFaultException>(() => Layout.ColumnsOf(result, rows: 1)).Fault);
+    }
+
     [Theory]
     [InlineData("f(x)", false, "cannot name a kept column")]
     [InlineData("note", true, "cannot be kept")]

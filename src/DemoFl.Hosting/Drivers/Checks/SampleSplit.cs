@@ -169,7 +169,7 @@ internal sealed class SampleSplit
             Numbers = Array.ConvertAll(column.Numbers, value => random.NextDouble() < ShareOfBlanks ? double.NaN : value),
         };
 
-    private static TableValue Take(TableValue table, int[] rows)
+    public static TableValue Take(TableValue table, int[] rows)
     {
         var columns = table.Columns.Select(column => column with { Numbers = Cells(column.Numbers), Texts = Cells(column.Texts) });
         return new TableValue(rows.Length, [.. columns]);

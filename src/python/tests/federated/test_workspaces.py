@@ -42,6 +42,11 @@ def powers(table, exponent, failing_rows=0, pausing_rows=0):
     return {"power": by_age["age"] ** exponent, "band": pd.cut(by_age["age"], [-1, 5, 1000], labels=["young", "old"])}
 
 
+@demofl.kept
+def misplaced(table):
+    return {"twice": 2 * table.sort_values("age", ignore_index=True)["dose"]}
+
+
 @demofl.summed
 def weighted(table):
     return (table["power"] * table["dose"])[table["band"] == "old"].sum()
@@ -222,6 +227,11 @@ def test_a_call_that_fails_at_one_site_leaves_no_version_to_use(study):
     with pytest.raises(demofl.Error, match="south.*has not kept that version"):
         study.check_regression(project, forged, exponent=3)
     study.check_regression(project, squares, exponent=2)
+
+
+def test_a_function_that_loses_the_order_of_its_rows_is_refused_on_the_sample(study):
+    with pytest.raises(demofl.Error, match="'twice' do not follow their rows"):
+        study.call("first", "misplaced")
 
 
 def test_another_project_sees_neither_files_nor_columns(study):
