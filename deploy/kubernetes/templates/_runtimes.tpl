@@ -38,6 +38,24 @@
 {{- if and $takesCode (ne (toString $config.sandbox) "none") (not .Values.container.securityContext) }}yes{{ end }}
 {{- end }}
 
+{{/* Refuses a path of the node's container that lies on no volume claim. Takes the path, its name in a message, and the values. */}}
+{{- define "demofl.requireClaim" -}}
+{{- $path := print (clean (first .)) "/" }}
+{{- $values := last . }}
+{{- $isClaimed := and $values.data.persistentVolumeClaim (hasPrefix "/data/" $path) }}
+{{- range $mount := $values.container.volumeMounts }}
+  {{- range $values.pod.volumes }}
+    {{- if and .persistentVolumeClaim (eq .name $mount.name) (hasPrefix (print (clean $mount.mountPath) "/") $path) }}
+      {{- $isClaimed = true }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if not $isClaimed }}
+  {{- $remedy := "Put it under /data, and set data.persistentVolumeClaim.claimName." }}
+  {{- fail (printf "%s %s lies on no volume claim, so a job's pod cannot mount it. %s" (index . 1) (first .) $remedy) }}
+{{- end }}
+{{- end }}
+
 {{/* Refuses runtimes that cannot work in a pod. */}}
 {{- define "demofl.checkRuntimes" -}}
 {{- $kit := include "demofl.kit" . | fromYaml }}
@@ -55,7 +73,9 @@
 {{- if and .Values.network.apiServer (not $startsPods) }}
   {{- fail "Only a node that starts pods reaches the API server. Add a runtime with `engine: kubernetes`, or remove network.apiServer." }}
 {{- end }}
+{{- $hasOnlyPods := and $startsPods (not (pick $kit.config "code-python" "code-rscript")) }}
 {{- range $name, $runtime := $runtimes }}
+  {{- $hasOnlyPods = and $hasOnlyPods (include "demofl.isInPods" $runtime) }}
   {{- if not (or $runtime.python $runtime.rscript) }}
     {{- fail (printf "runtimes.%s has no interpreter. Set its python or its rscript." $name) }}
   {{- else if include "demofl.isInPods" $runtime }}
@@ -65,8 +85,18 @@
     {{- range $key, $_ := pick $runtime "devices" "sandbox" "slurm" }}
       {{- fail (printf "runtimes.%s.%s does not apply to a pod. Leave it out." $name $key) }}
     {{- end }}
+    {{- range kindIs "slice" $runtime.folders | ternary $runtime.folders (compact (list $runtime.folders)) }}
+      {{- include "demofl.requireClaim" (list (toString .) (printf "In runtimes.%s.folders," $name) $.Values) }}
+    {{- end }}
   {{- else if and (ne (toString $runtime.sandbox) "none") (not $.Values.container.securityContext) }}
     {{- fail (printf "runtimes.%s cannot start in a restricted pod. Give it an image and `engine: kubernetes`." $name) }}
+  {{- end }}
+{{- end }}
+{{- if $hasOnlyPods }}
+  {{- range include "demofl.arguments" . | fromYamlArray }}
+    {{- with regexFind "^--(data|dataset=[^=]*)=code:.*" . }}
+      {{- include "demofl.requireClaim" (list (regexReplaceAll "^.*?=code:" . "") "The dataset" $.Values) }}
+    {{- end }}
   {{- end }}
 {{- end }}
 {{- end }}

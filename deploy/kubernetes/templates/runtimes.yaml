@@ -6,6 +6,7 @@ metadata: { name: {{ quote .Release.Name }} }
 automountServiceAccountToken: false
 ---
 # The node starts a Job, watches it until its pod connects, and deletes it by its label. It also reads its own pod's address and volumes.
+# Whoever can create a Job can mount the namespace's Secrets and claims, and make a privileged pod unless Pod Security admission forbids it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: { name: {{ quote .Release.Name }} }
@@ -23,7 +24,10 @@ subjects:
 # Nobody reaches a job's pod. It reaches only the ports at which its node waits for such pods, and no name server.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: { name: {{ .Release.Name }}-code }
+metadata:
+  name: {{ .Release.Name }}-code
+  # A pod that holds rows may outlast the release by some seconds.
+  annotations: { helm.sh/resource-policy: keep }
 spec:
   podSelector:
     matchLabels: {{ include "demofl.codeLabels" . }}

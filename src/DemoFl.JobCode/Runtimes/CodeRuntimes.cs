@@ -53,7 +53,7 @@ internal static class CodeRuntimes
     }
 
     /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
-    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, CodeSettings settings, IReadOnlyList<string> shared)
+    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, CodeSettings settings, IReadOnlyList<string> shared, int? adopter = null)
     {
         start.WorkingDirectory = "/";
         foreach (string argument in command.Arguments)
@@ -66,7 +66,8 @@ internal static class CodeRuntimes
             start.Environment[name] = value;
         }
 
-        return new CodeProcess(start, command.Grace, command.OnLine, new CodeGuard { Watch = LimitWatch.For(settings.Limits, shared) });
+        var watch = LimitWatch.For(settings.Limits, shared, adopter: adopter);
+        return new CodeProcess(start, command.Grace, command.OnLine, new CodeGuard { Watch = watch });
     }
 
     /// <summary>The place for a script of ours that describes the interpreter. It gets neither code nor data.</summary>

@@ -9,7 +9,8 @@ namespace DemoFl.JobCode;
 /// <param name="limits">The limits.</param>
 /// <param name="folders">The node's folders that the code can write to.</param>
 /// <param name="temporary">The one of them that holds its temporary files; null if a file system bounds those.</param>
-internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null)
+/// <param name="adopter">A process above the code that adopts its orphans, and all of whose descendants count; or null.</param>
+internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null, int? adopter = null)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -28,13 +29,18 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
     public static bool SeesProcesses => File.Exists("/proc/thread-self/children");
 
     /// <summary>Null if there is no limit.</summary>
-    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null) =>
-        limits == new CodeLimits() ? null : new(limits, folders, temporary);
+    public static LimitWatch? For(CodeLimits limits, IReadOnlyList<string> folders, string? temporary = null, int? adopter = null) =>
+        limits == new CodeLimits() ? null : new(limits, folders, temporary, adopter);
+
+    public static string OfMemory(long limit) => $"the code has exceeded its runtime's limit of {Bytes.Show(limit)} of memory";
+
+    public static string OfScratch(long limit) => $"the code has exceeded its runtime's limit of {Bytes.Show(limit)} of scratch space";
 
     /// <summary>The limit that the code exceeds now, in words; or null.</summary>
     public string? Breach(int root)
     {
-        var tree = limits is { Memory: null, Processes: null } ? [] : TreeOf(root);
+        var tree = limits is { Memory: null, Processes: null } ? [] : TreeOf(adopter ?? root);
+        tree.RemoveAll(process => process.Id == $"{adopter}");
         if (tree.Sum(process => process.Threads) > limits.Processes)
         {
             return $"the code has exceeded its runtime's limit of {limits.Processes} processes and threads";
@@ -43,7 +49,7 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
         // The quick sum counts a page once for each forked process that shares it.
         if (limits.Memory is { } memory && tree.Sum(ResidentBytes) > memory && tree.Sum(ProportionalBytes) > memory)
         {
-            return $"the code has exceeded its runtime's limit of {Bytes.Show(memory)} of memory";
+            return OfMemory(memory);
         }
 
         _looks++;
@@ -54,7 +60,7 @@ internal sealed class LimitWatch(CodeLimits limits, IReadOnlyList<string> folder
 
         if (limits.Scratch is { } scratch && folders.Sum(BytesIn) > scratch)
         {
-            return $"the code has exceeded its runtime's limit of {Bytes.Show(scratch)} of scratch space";
+            return OfScratch(scratch);
         }
 
         if (limits.Temporary is { } size && temporary is not null && BytesIn(temporary) > size)

@@ -7,6 +7,7 @@ namespace DemoFl.Cli.Tests.Deployment;
 public sealed class RuntimeChartTests(ChartKits kits) : IClassFixture<ChartKits>
 {
     private const string InPods = $"{{python: python3, image: '{MockCluster.Image}', engine: kubernetes}}";
+    private const string WithFolder = $"{{python: python3, image: '{MockCluster.Image}', engine: kubernetes, folders: [/weights]}}";
 
     [HelmTheory]
     [InlineData("runtimes: {a: {python: python3}}", "", "cannot start in a restricted pod")]
@@ -18,6 +19,8 @@ public sealed class RuntimeChartTests(ChartKits kits) : IClassFixture<ChartKits>
     [InlineData($"runtimes: {{default: {InPods}}}", "code-python: python3", "both describe the default runtime")]
     [InlineData($"runtimes: {{a: {InPods}}}\npod: {{hostNetwork: true}}", "", "needs the chart's network")]
     [InlineData("network: {apiServer: [{ipBlock: {cidr: 192.0.2.1/32}}]}", "", "Only a node that starts pods")]
+    [InlineData($"runtimes: {{a: {WithFolder}}}", "", "/weights lies on no volume claim")]
+    [InlineData($"runtimes: {{a: {InPods}}}", "dataset: {scans: 'code:/scans'}", "/scans lies on no volume claim")]
     public async Task Chart_RuntimeThatCannotWork_IsRefused(string values, string config, string cause)
     {
         var (exitCode, _, error) = await kits.HelmAsync("template north", "north", OptionsOf(values, config));
@@ -38,12 +41,27 @@ public sealed class RuntimeChartTests(ChartKits kits) : IClassFixture<ChartKits>
         Assert.Equal(hasToken, output.Contains("kind: Role", StringComparison.Ordinal));
     }
 
+    [HelmTheory]
+    [InlineData("dataset: {scans: 'code:scans'}")]
+    [InlineData("dataset: {scans: 'code:/weights/scans'}")]
+    public async Task Chart_PathsOnClaims_AreAccepted(string config)
+    {
+        const string Values = $$$"""
+            runtimes: {a: {{{WithFolder}}} }
+            pod: {volumes: [{name: more, persistentVolumeClaim: {claimName: weights}}]}
+            container: {volumeMounts: [{name: more, mountPath: /weights}]}
+            """;
+
+        Assert.Contains("resource-policy: keep", await kits.RenderAsync("north", OptionsOf(Values, config)), StringComparison.Ordinal);
+    }
+
     [ApiServerFact]
     public async Task Jobs_OfTheManualsRuntimes_AreRestrictedAndConfinedAndNeedEveryRightOfTheRole()
     {
         using var api = new ApiServer();
         await api.ReadyAsync();
         string values = Guide.Block("engine: kubernetes").Replace("DIGEST", new string('a', 64), StringComparison.Ordinal);
+        values += "\npod: {nodeSelector: {zone: ward}, tolerations: [{key: ward, value: north, effect: NoSchedule}]}";
         string chart = await kits.RenderAsync("north", $"-n north {OptionsOf(values, "")}");
         var objects = Overlay.Parse(chart).ToLookup(each => $"{each["kind"]}");
         var node = await InstallAsync(api, chart, objects["StatefulSet"].Single()["spec"]!["template"]!);
@@ -68,7 +86,22 @@ public sealed class RuntimeChartTests(ChartKits kits) : IClassFixture<ChartKits>
         }
 
         Assert.Equal("", await api.KubectlAsync("-n north get jobs -o name").SucceededAsync());
+        await RequireBesideItsNodeAsync(api, settings with { Kubernetes = settings.Kubernetes! with { Gpus = null } }, launch.Needs.Data);
         await RequireMinimalAsync(api, objects["Role"].Single(), settings);
+    }
+
+    private static async Task RequireBesideItsNodeAsync(ApiServer api, CodeSettings settings, string? data)
+    {
+        using var client = new KubernetesApi(settings.Kubernetes!.Node);
+        await client.CreateAsync(new JobManifest(settings, await client.OwnPodAsync()).For("beside", new(0, 1), [], data));
+        var job = JsonNode.Parse(await api.KubectlAsync("-n north get job beside -o json").SucceededAsync())!;
+        var node = JsonNode.Parse(await api.KubectlAsync("-n north get pod north-0 -o json").SucceededAsync())!;
+        var pod = job["spec"]!["template"]!["spec"]!;
+        var term = pod["affinity"]!["podAffinity"]!["requiredDuringSchedulingIgnoredDuringExecution"]![0]!;
+        Assert.Equal($"{node["metadata"]!["uid"]}", $"{job["metadata"]!["ownerReferences"]![0]!["uid"]}");
+        Assert.Equal($"{node["metadata"]!["labels"]}", $"{term["labelSelector"]!["matchLabels"]}");
+        Assert.Equal($"{node["spec"]!["tolerations"]}", $"{pod["tolerations"]}");
+        Assert.Equal("ward", $"{pod["nodeSelector"]!["zone"]}");
     }
 
     private static void RequireConfined(JsonNode policy, JsonNode template)

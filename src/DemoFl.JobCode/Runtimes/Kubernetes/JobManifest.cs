@@ -65,17 +65,22 @@ internal sealed class JobManifest(CodeSettings settings, KubePod own)
         };
         var template = new KubePod(new KubeMetadata(Name: null, labels), PodOf(CodeContainer(relay, secret, claims), claims));
 
+        // Kubernetes deletes the Job with the node's pod, also if no node ever starts again.
+        var metadata = new KubeMetadata(name, labels) { OwnerReferences = [new("v1", "Pod", own.Metadata.Name, own.Metadata.Uid)] };
+
         // The node asks for another pod itself, with another secret.
-        return new KubeJob(new KubeMetadata(name, labels), new KubeJobSpec(template, BackoffLimit: 0, SecondsKept));
+        return new KubeJob(metadata, new KubeJobSpec(template, BackoffLimit: 0, SecondsKept));
     }
 
     private KubePodSpec PodOf(KubeContainer code, ShownClaims claims)
     {
         var temporary = new KubeEmptyDir(InMemory, settings.Limits.Temporary is { } bytes ? $"{bytes}" : null);
-        var machines = new Dictionary<string, string>(_pod.NodeSelector)
+        bool choosesMachines = _pod.NodeSelector.Count > 0;
+        var machines = new Dictionary<string, string>(choosesMachines ? _pod.NodeSelector : own.Spec.NodeSelector ?? _pod.NodeSelector)
         {
             ["kubernetes.io/arch"] = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "amd64",
         };
+        KubeToleration[] ofGpus = _pod.Gpus is null ? [] : [new(Gpu, "Exists", "NoSchedule")];
         return new KubePodSpec
         {
             InitContainers = [CopyContainer()],
@@ -105,9 +110,18 @@ internal sealed class JobManifest(CodeSettings settings, KubePod own)
             DnsConfig = new KubeDns(["127.0.0.1"]),
             RuntimeClassName = _pod.RuntimeClass,
             NodeSelector = machines,
-            Tolerations = _pod.Gpus is null ? null : [new KubeToleration(Gpu, "Exists", "NoSchedule")],
+            Tolerations = [.. own.Spec.Tolerations ?? [], .. ofGpus],
+
+            // Most claims attach to one machine at a time. A runtime that asks for special machines needs one that attaches to several.
+            Affinity = claims.Volumes is [] || choosesMachines || _pod.Gpus is not null ? null : OnNodesMachine(),
             ImagePullSecrets = own.Spec.ImagePullSecrets,
         };
+    }
+
+    private KubeAffinity OnNodesMachine()
+    {
+        var labels = own.Metadata.Labels?.Where(label => label.Key is NameLabel or InstanceLabel).ToDictionary();
+        return new KubeAffinity(new KubePodAffinity([new KubeAffinityTerm(new KubeSelector(labels), "kubernetes.io/hostname")]));
     }
 
     /// <summary>The node's own image brings the agent, so that the owner's needs none, and both sides have the same version.</summary>

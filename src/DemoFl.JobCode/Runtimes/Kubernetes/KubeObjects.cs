@@ -5,7 +5,13 @@ namespace DemoFl.JobCode;
 
 // The fields of the Kubernetes API that a node writes or reads, under the API's own names. A null one is left out.
 
-internal sealed record KubeMetadata(string? Name, Dictionary<string, string>? Labels);
+internal sealed record KubeMetadata(string? Name, Dictionary<string, string>? Labels)
+{
+    public string? Uid { get; init; }
+    public KubeOwner[]? OwnerReferences { get; init; }
+}
+
+internal sealed record KubeOwner(string ApiVersion, string Kind, string? Name, string? Uid);
 
 internal sealed record KubeJob(KubeMetadata Metadata, KubeJobSpec Spec, KubeJobStatus? Status = null)
 {
@@ -37,12 +43,21 @@ internal sealed record KubePodSpec
     public string? RuntimeClassName { get; init; }
     public Dictionary<string, string>? NodeSelector { get; init; }
     public KubeToleration[]? Tolerations { get; init; }
+    public KubeAffinity? Affinity { get; init; }
     public JsonElement? ImagePullSecrets { get; init; }
 }
 
 internal sealed record KubeDns(string[]? Nameservers);
 
-internal sealed record KubeToleration(string? Key, string? Operator, string? Effect);
+internal sealed record KubeToleration(string? Key, string? Operator, string? Effect, string? Value = null, long? TolerationSeconds = null);
+
+internal sealed record KubeAffinity(KubePodAffinity? PodAffinity);
+
+internal sealed record KubePodAffinity(KubeAffinityTerm[]? RequiredDuringSchedulingIgnoredDuringExecution);
+
+internal sealed record KubeAffinityTerm(KubeSelector? LabelSelector, string? TopologyKey);
+
+internal sealed record KubeSelector(Dictionary<string, string>? MatchLabels);
 
 internal sealed record KubePodSecurity
 {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 
 namespace DemoFl.JobCode;
 
@@ -21,6 +22,9 @@ internal sealed class PodAgent(RemoteLaunch launch) : IAgentPlace
     /// <summary>A network plugin may admit a new pod to its node only after some seconds.</summary>
     private const int Attempts = 12;
 
+    /// <summary>Linux's PR_SET_DUMPABLE.</summary>
+    private const int SetDumpable = 4;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     public string Own { get; } = Directory.CreateDirectory(Path.Combine(Folder, ".agent")).FullName;
@@ -37,6 +41,12 @@ internal sealed class PodAgent(RemoteLaunch launch) : IAgentPlace
     {
         try
         {
+            // The code has this user, and could otherwise trace the agent, or read its memory and environment.
+            if (Control(SetDumpable, 0, 0, 0, 0) != 0)
+            {
+                throw new IOException("The pod's seccomp profile forbids prctl, by which the agent protects itself from the code.");
+            }
+
             using var link = new SocketLink(await ConnectAsync(IPEndPoint.Parse(relay)));
             byte[] secret = Convert.FromHexString(CommandContext.Current.Variable(SecretVariable) ?? "");
             var channel = new SealedChannel(link, secret, isRelay: false);
@@ -80,8 +90,13 @@ internal sealed class PodAgent(RemoteLaunch launch) : IAgentPlace
         }
 
         string[] shared = [.. launch.Carried.Where(carried => carried.IsWritable).Select(carried => carried.Target)];
-        return CodeRuntimes.Start(start, command, launch.Settings, shared);
+
+        // The agent is the pod's first process, so it becomes the parent of the code's orphans.
+        return CodeRuntimes.Start(start, command, launch.Settings, shared, adopter: Environment.ProcessId);
     }
+
+    [DllImport("libc", EntryPoint = "prctl")]
+    private static extern int Control(int option, nuint second, nuint third, nuint fourth, nuint fifth);
 
     private static async Task<Socket> ConnectAsync(IPEndPoint relay)
     {

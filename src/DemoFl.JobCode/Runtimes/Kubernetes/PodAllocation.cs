@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace DemoFl.JobCode;
 
-/// <summary>One Job, whose pod connects to the relay. The relay watches it through the API server only until then.</summary>
+/// <summary>One Job, whose pod connects to the relay. The relay asks the API server about it only before and after that.</summary>
 internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
 {
     /// <summary>The exit codes of a container whose pod is deleted, after SIGKILL and SIGTERM.</summary>
@@ -11,7 +11,7 @@ internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
     private const int Terminated = 143;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan GreetingPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The kubelet's reasons for a wait that only the owner can end. A first failure to pull an image may pass.</summary>
     private static readonly string[] LastingWaits =
@@ -55,22 +55,28 @@ internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
 
     public SealedChannel Connect()
     {
-        SealedChannel? channel = null;
-        while (channel is null)
+        var greeting = new PodGreeter(_listener!, _secret).GreetAsync();
+        while (Task.WaitAny([greeting], PollInterval) < 0)
         {
-            if (_listener!.Server.Poll(PollInterval, SelectMode.SelectRead))
-            {
-                channel = Greet(_listener.AcceptSocket());
-            }
-            else
-            {
-                RequirePendingAsync().GetAwaiter().GetResult();
-            }
+            RequirePendingAsync().GetAwaiter().GetResult();
         }
 
+        var channel = greeting.GetAwaiter().GetResult();
         _listener!.Stop();
         PodProbe.Require(channel, _node!, _address, launch.Settings.Hidden);
         return channel;
+    }
+
+    public async Task<string?> BreachAsync()
+    {
+        if (await EndOfCodeAsync() is not { Reason: "OOMKilled" })
+        {
+            return null;
+        }
+
+        return launch.Settings.Limits.Memory is { } memory
+            ? $"{LimitWatch.OfMemory(memory)}, which in a pod includes its files"
+            : "the code's pod has run out of memory; set the runtime's memory, so that Kubernetes reserves it";
     }
 
     public async ValueTask DisposeAsync()
@@ -127,22 +133,28 @@ internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
         throw new CodeException(RemoteRuntime.Told, $"{_node.Ports.Length} pods of this node are already pending; wait for one to start");
     }
 
-    /// <summary>Null unless the caller has the secret. The pods of this node's other jobs can reach the port too.</summary>
-    private SealedChannel? Greet(Socket socket)
+    /// <summary>The kubelet reports an end some seconds after the connection has closed. Null if the pod is gone, or it does not.</summary>
+    private async Task<KubeCause?> EndOfCodeAsync()
     {
-        using var limit = new CancellationTokenSource(GreetingPatience);
-        using var closing = limit.Token.Register(socket.Dispose);
+        long began = TimeProvider.System.GetTimestamp();
         try
         {
-            var channel = new SealedChannel(new SocketLink(socket), _secret, isRelay: true);
-            channel.Receive();
-            return channel;
+            while (TimeProvider.System.GetElapsedTime(began) < RemoteRelay.Patience && await _api.PodsAsync(Selector) is [var pod, ..])
+            {
+                if (pod.Status?.ContainerStatuses is [{ State.Terminated: { } end }, ..])
+                {
+                    return end;
+                }
+
+                await Task.Delay(StatusInterval);
+            }
         }
-        catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            socket.Dispose();
-            return null;
+            // Without a known cause, the end counts as an interruption.
         }
+
+        return null;
     }
 
     /// <summary>Returns if the pod may still start.</summary>

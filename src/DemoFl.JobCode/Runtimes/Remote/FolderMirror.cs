@@ -2,6 +2,9 @@ using DemoFl.Storage;
 
 namespace DemoFl.JobCode;
 
+/// <summary>A file of the code cannot be copied. Another allocation would fail in the same way, so this is no interruption.</summary>
+internal sealed class MirrorException(string message) : IOException(message);
+
 /// <summary>
 /// One side's copy of a carried file or folder. The code may be able to write there, so no link is followed, and only regular files travel.
 /// Sending is thread-safe, and one thread receives.
@@ -30,6 +33,14 @@ internal sealed class FolderMirror(SealedChannel channel, int index, string path
 
     private FileStream? _incoming;
 
+    /// <summary>Null unless this is the node's copy.</summary>
+    private MirrorQuota? _quota;
+
+    /// <summary>Makes this the node's copy of a folder that the code writes to elsewhere.</summary>
+    /// <param name="scratch">The runtime's limit, or null.</param>
+    public void ReceiveAtNode(long? scratch) =>
+        _quota = new MirrorQuota(Stamps().ToDictionary(file => file.Key, file => file.Value.Length), scratch, () => DiskSpace.Of(_root));
+
     /// <summary>Takes the present files for those that the other copy has.</summary>
     public void AssumeEqual() => _known = Stamps();
 
@@ -44,6 +55,7 @@ internal sealed class FolderMirror(SealedChannel channel, int index, string path
             Thread.Sleep(Tick);
         }
 
+        // Removals come last, so that an interruption cannot take an old checkpoint before the new one has arrived.
         Array.ForEach(changed, Send);
         foreach (string name in _known.Keys.Except(present.Keys))
         {
@@ -73,21 +85,70 @@ internal sealed class FolderMirror(SealedChannel channel, int index, string path
     }
 
     /// <summary>Applies a frame about a file. The file appears whole, by a rename from beside the folder.</summary>
+    /// <exception cref="MirrorException">It cannot be applied.</exception>
     public void Apply(Frame frame)
+    {
+        try
+        {
+            _quota?.Admit(frame);
+            Write(frame);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            if (_incoming is not null)
+            {
+                _incoming.Dispose();
+                File.Delete(_incoming.Name);
+            }
+
+            throw e as MirrorException ?? new MirrorException($"a file of the code cannot be copied: {e.Message}");
+        }
+    }
+
+    private void Write(Frame frame)
     {
         if (frame.Kind == FrameKind.FileRemoved)
         {
-            File.Delete(PlaceOf(frame.Text));
+            // A folder may have taken its place.
+            if (PlaceOf(frame.Text) is var removed && File.Exists(removed))
+            {
+                File.Delete(removed);
+            }
+
             return;
         }
 
-        _incoming ??= File.Create($"{_root}.incoming");
+        _incoming ??= new FileStream($"{_root}.incoming", FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
         _incoming.Write(frame.Data);
         if (frame.Kind == FrameKind.FileEnd)
         {
             _incoming.Dispose();
-            File.Move(_incoming.Name, PlaceOf(frame.Text), overwrite: true);
+            string place = PlaceOf(frame.Text);
+            if (_quota is not null && place != _root)
+            {
+                RemoveConflicts(place);
+            }
+
+            Directory.CreateDirectory(Path.GetDirectoryName(place)!);
+            File.Move(_incoming.Name, place, overwrite: true);
             _incoming = null;
+        }
+    }
+
+    /// <summary>Follows a change from a file to a folder, or the reverse. That is safe only where no code can swap in a link.</summary>
+    private void RemoveConflicts(string place)
+    {
+        if (Directory.Exists(place))
+        {
+            Directory.Delete(place, recursive: true);
+        }
+
+        for (string above = Path.GetDirectoryName(place)!; above != _root; above = Path.GetDirectoryName(above)!)
+        {
+            if (File.Exists(above))
+            {
+                File.Delete(above);
+            }
         }
     }
 
@@ -98,15 +159,11 @@ internal sealed class FolderMirror(SealedChannel channel, int index, string path
             return _root;
         }
 
-        string place = Path.GetFullPath(name, _root);
-        string folder = Path.GetDirectoryName(place)!;
-        if (!HiddenPaths.IsInside(place, _root) || Links.RealPath(folder) != folder)
-        {
-            throw new IOException("A file of the job's code lies behind a link.");
-        }
-
-        Directory.CreateDirectory(folder);
-        return place;
+        string place = Path.TrimEndingDirectorySeparator(Path.GetFullPath(name, _root));
+        string? folder = Path.GetDirectoryName(place);
+        return HiddenPaths.IsInside(place, _root) && Links.RealPath(folder!) == folder
+            ? place
+            : throw new IOException("A file of the job's code lies behind a link.");
     }
 
     /// <summary>The code could put a link in the way at any moment, so the kernel is asked which file has been opened.</summary>

@@ -32,4 +32,7 @@ internal interface IAllocation : IAsyncDisposable
     /// <exception cref="CodeException">The agent cannot start, or is not isolated.</exception>
     /// <exception cref="IOException">The allocation has ended.</exception>
     SealedChannel Connect();
+
+    /// <summary>After the channel has failed: the limit for which the scheduler has ended the agent, in words; or null.</summary>
+    Task<string?> BreachAsync() => Task.FromResult<string?>(null);
 }

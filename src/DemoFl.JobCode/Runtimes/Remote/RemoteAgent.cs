@@ -36,6 +36,9 @@ internal sealed class RemoteAgent(SealedChannel channel, RemoteLaunch launch, IA
     private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private FolderMirror[] _mirrors = [];
 
+    /// <summary>Why a file cannot be copied, which another allocation would not change; or null.</summary>
+    private volatile string? _fault;
+
     private string Socket => Path.Combine(place.Own, CodeSite.SocketName);
 
     public async Task RunAsync()
@@ -67,7 +70,16 @@ internal sealed class RemoteAgent(SealedChannel channel, RemoteLaunch launch, IA
                 channel.Send(new Frame(FrameKind.Output, Text: breach));
             }
 
-            SendState();
+            Guarded(SendState);
+        }
+
+        if (_fault is { } fault)
+        {
+            channel.Send(new Frame(FrameKind.Output, Text: fault));
+            channel.Send(new Frame(FrameKind.Exit, 1));
+        }
+        else if (!_stop.Task.IsCompleted && !process.IsInterrupted)
+        {
             channel.Send(new Frame(FrameKind.Exit, await process.Exit));
         }
 
@@ -197,7 +209,11 @@ internal sealed class RemoteAgent(SealedChannel channel, RemoteLaunch launch, IA
     /// <summary>A message could name a file of the code's, and the scheduler passes on or stores this output unencrypted.</summary>
     private void Fail(Exception cause)
     {
-        if (cause is not EndOfStreamException)
+        if (cause is MirrorException or UnauthorizedAccessException)
+        {
+            _fault = cause.Message;
+        }
+        else if (cause is not EndOfStreamException)
         {
             Console.Error.WriteLine($"The agent cannot pass on the code's files ({cause.GetType().Name}).");
         }

@@ -20,6 +20,7 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
     private volatile SealedChannel? _channel;
 
     private volatile FolderMirror[] _mirrors = [];
+    private volatile IAllocation? _allocation;
 
     public static async Task<int> RunAsync(string path)
     {
@@ -50,6 +51,7 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
         try
         {
             await using var allocation = launch.Settings.Scheduler!.Allocation(launch);
+            _allocation = allocation;
             await allocation.RequestAsync();
             BlockingWork.Start(() => Serve(allocation), Fail);
             BlockingWork.Start(ForwardInput, Fail);
@@ -70,6 +72,12 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
             _end.TrySetResult(Refuse(failure.Told, failure.Message));
         }
 
+        if (FaultOfCode(cause) is { } fault)
+        {
+            Console.WriteLine(fault);
+            _end.TrySetResult(1);
+        }
+
         // If the agent has ended, it has said why.
         if (cause is not EndOfStreamException && !_end.Task.IsCompleted)
         {
@@ -77,6 +85,17 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
         }
 
         Interrupt();
+    }
+
+    /// <summary>The cause in words, if the code would fail in the same way in another allocation; otherwise null.</summary>
+    private string? FaultOfCode(Exception cause)
+    {
+        if (_channel is null || _end.Task.IsCompleted)
+        {
+            return null;
+        }
+
+        return cause is MirrorException ? cause.Message : _allocation!.BreachAsync().GetAwaiter().GetResult();
     }
 
     /// <summary>The node writes a line only once the code has started.</summary>
@@ -95,6 +114,11 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
     {
         var channel = allocation.Connect();
         _mirrors = [.. launch.Carried.Select((carried, index) => new FolderMirror(channel, index, carried.Path))];
+        foreach (var (index, _) in launch.Carried.Index().Where(carried => carried.Item.IsWritable))
+        {
+            _mirrors[index].ReceiveAtNode(launch.Settings.Limits.Scratch);
+        }
+
         _channel = channel;
         channel.Send(new Frame(FrameKind.Launch) { Data = launch.ToJson() });
         Array.ForEach(_mirrors, mirror => mirror.SendChanges());
@@ -110,7 +134,7 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
     private FolderMirror WritableMirror(int index) =>
         launch.Carried.ElementAtOrDefault(index) is { IsWritable: true }
             ? _mirrors[index]
-            : throw new IOException("The job's code has sent a file for a folder that it may not write to.");
+            : throw new MirrorException("the code has sent a file for a folder that it may not write to");
 
     private void Apply(Frame frame, SocketTunnel tunnel)
     {

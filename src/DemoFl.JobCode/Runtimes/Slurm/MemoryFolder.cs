@@ -16,7 +16,7 @@ internal sealed class MemoryFolder : IDisposable
 
     public MemoryFolder()
     {
-        foreach (string other in Directory.GetDirectories(Parent, $"{Prefix}*").Where(IsAbandoned))
+        foreach (string other in Directory.GetDirectories(Parent, $"{Prefix}*").Where(OwnFolder.TryRestrict).Where(IsAbandoned))
         {
             CodeFolders.Remove(other);
         }

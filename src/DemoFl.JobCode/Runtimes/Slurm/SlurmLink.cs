@@ -18,7 +18,7 @@ internal sealed class SlurmLink(TextReader input, TextWriter output, string fold
     private long _read;
 
     /// <summary>Prepares a private folder, before either side uses it.</summary>
-    public static void CreateSecret(string folder) => File.WriteAllBytes(Path.Combine(folder, SecretName), SealedChannel.NewSecret());
+    public static void CreateSecret(string folder) => WriteNew(Path.Combine(folder, SecretName), SealedChannel.NewSecret());
 
     /// <exception cref="IOException">The other side has ended, or the folder is not shared.</exception>
     public SealedChannel Seal() => new(this, File.ReadAllBytes(Path.Combine(folder, SecretName)), isRelay);
@@ -29,7 +29,7 @@ internal sealed class SlurmLink(TextReader input, TextWriter output, string fold
         if (isLarge)
         {
             // The file is closed before the other side looks it up, which NFS needs to show it whole.
-            File.WriteAllBytes(FileOf(toAgent: isRelay, _written), message);
+            WriteNew(FileOf(toAgent: isRelay, _written), message);
         }
 
         string line = isLarge ? InFile : Convert.ToBase64String(message);
@@ -58,6 +58,13 @@ internal sealed class SlurmLink(TextReader input, TextWriter output, string fold
         {
             throw new IOException("A line between the node and its allocation was changed or cut off.", e);
         }
+    }
+
+    /// <summary>Fails if the name exists, so it follows no link.</summary>
+    private static void WriteNew(string path, byte[] content)
+    {
+        using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+        file.Write(content);
     }
 
     private string FileOf(bool toAgent, long number) => Path.Combine(folder, toAgent ? $"to-agent-{number}" : $"to-relay-{number}");

@@ -29,9 +29,21 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
     public IAllocation Allocation(RemoteLaunch launch) => new SlurmAllocation(launch.Settings);
 
     /// <summary>Makes the private folder of one allocation.</summary>
+    /// <exception cref="CodeException">Another user could replace it.</exception>
     public string CreateFolder(string label)
     {
-        string ofNode = PrivateFolder.Create(Path.Combine(Folder, NameOf(label))).FullName;
+        string ofNode = Path.Combine(Folder, NameOf(label));
+        if (!Path.Exists(ofNode))
+        {
+            Directory.CreateDirectory(ofNode);
+        }
+
+        if (!OwnFolder.TryRestrict(ofNode))
+        {
+            const string Advice = "remove it, or choose a slurm folder that only the node's user can write to";
+            throw new CodeException(RemoteRuntime.Told, $"{ofNode} is a link, or the node's user cannot make it private; {Advice}");
+        }
+
         return PrivateFolder.Create(Path.Combine(ofNode, $"{Guid.NewGuid():N}")).FullName;
     }
 
@@ -62,7 +74,11 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
     {
         var cancel = StartInfo.Of(CodeProcess.Find("scancel"), [$"--name={NameOf(label)}", $"--user={Environment.UserName}"]);
         await CodeProcess.OutputOfAsync(cancel, Patience);
-        CodeFolders.Remove(Path.Combine(Folder, NameOf(label)));
+        string ofNode = Path.Combine(Folder, NameOf(label));
+        if (OwnFolder.TryRestrict(ofNode))
+        {
+            CodeFolders.Remove(ofNode);
+        }
     }
 
     private static string NameOf(string label) => $"demofl-{label}";

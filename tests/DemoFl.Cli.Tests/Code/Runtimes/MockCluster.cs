@@ -34,6 +34,9 @@ internal sealed class MockCluster(string folder) : IAsyncDisposable
     /// <summary>The reason for which new pods wait until a test starts them, or null.</summary>
     public string? Waiting { get; set; }
 
+    /// <summary>The reason for which the kubelet reports the pods' containers as ended, or null.</summary>
+    public string? Terminated { get; set; }
+
     /// <summary>The message with which new Jobs are refused, or null.</summary>
     public string? Refusal { get; set; }
 
@@ -128,20 +131,27 @@ internal sealed class MockCluster(string folder) : IAsyncDisposable
             case ("DELETE", ["jobs"]) when request.Query["propagationPolicy"] == "Background":
                 Delete(request.Query["labelSelector"]!);
                 return (200, "{}");
+            case ("GET", ["pods"]) when request.Query.ContainsKey("labelSelector") && _pods.IsEmpty:
+                return (200, """{"items": []}""");
             case ("GET", ["pods"]):
                 return (
                     200,
-                    $$"""{"items": [{{(request.Query["fieldSelector"] == "metadata.name=north-0" ? OwnPod() : WaitingPod())}}]}"""
+                    $$"""{"items": [{{(request.Query["fieldSelector"] == "metadata.name=north-0" ? OwnPod() : CodePod())}}]}"""
                 );
             default:
                 return (404, "{}");
         }
     }
 
-    private string WaitingPod() =>
+    private string State =>
+        Terminated is null
+            ? $$"""{ "waiting": { "reason": "{{Waiting}}" } }"""
+            : $$"""{ "terminated": { "reason": "{{Terminated}}", "exitCode": 137 } }""";
+
+    private string CodePod() =>
         $$"""
             { "metadata": {}, "spec": { "containers": [] },
-              "status": { "containerStatuses": [{ "state": { "waiting": { "reason": "{{Waiting}}" } } }] } }
+              "status": { "containerStatuses": [{ "state": {{State}} }] } }
             """;
 
     private string OwnPod() =>

@@ -9,10 +9,11 @@ internal sealed class MockPod(JsonNode job, string claims) : IDisposable
 {
     /// <summary>Stands in for a network plugin. The pod has a network of its own, and one connection to its node as descriptor 3.</summary>
     private const string Forwarder = """
-        import contextlib, socket, subprocess, sys, threading
+        import contextlib, ctypes, socket, subprocess, sys, threading
         node = socket.socket(fileno=3)
         listener = socket.create_server(("127.0.0.1", int(sys.argv[1])))
-        subprocess.Popen(sys.argv[2:])
+        # As a subreaper, the agent adopts orphans like a pod's first process.
+        subprocess.Popen(sys.argv[2:], preexec_fn=lambda: ctypes.CDLL(None).prctl(36, 1, 0, 0, 0))
         agent, _ = listener.accept()
 
         def pump(source, target):
@@ -44,6 +45,7 @@ internal sealed class MockPod(JsonNode job, string claims) : IDisposable
     {
         string[] agent = [Started.Host, TestedProgram.Path, .. Container["command"]!.AsArray().Skip(1).Select(word => $"{word}")];
         List<string> words = ["--unshare-user", "--unshare-pid", "--die-with-parent", "--proc", "/proc", "--dev", "/dev", .. Mounts()];
+        words.AddRange("--cap-drop", "ALL");
         string prelude = "";
         if (Wire is not null)
         {

@@ -9,7 +9,7 @@ namespace DemoFl.Cli.Tests.Code;
 public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
 {
     private const string Sites = """
-        import os, time, demofl
+        import os, subprocess, time, demofl
 
         @demofl.summed
         def total(table):
@@ -18,7 +18,15 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         @demofl.summed
         def lines(data):
             is_shut = not os.access(data, os.W_OK) and "DEMOFL_POD_SECRET" not in os.environ
+            is_shut = is_shut and not os.access(f"/proc/{os.getppid()}/environ", os.R_OK)
             return float(len(open(data).readlines()) * is_shut)
+
+        @demofl.summed
+        def orphans(data):
+            for _ in range(60):
+                subprocess.run("sleep 900 >/dev/null 2>&1 &", shell=True)
+            time.sleep(20)
+            return 1.0
 
         @demofl.summed
         def slow(data):
@@ -150,7 +158,7 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
     }
 
     [SandboxFact]
-    public async Task Start_PendingPod_IsQueuedAndKeepsItsPlaceAfterACallerWithAnotherSecret()
+    public async Task Start_PendingPod_IsQueuedAndKeepsItsPlaceAfterCallersWithoutItsSecret()
     {
         _cluster.Waiting = "ContainerCreating";
         var runtime = await OpenAsync();
@@ -163,9 +171,10 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
             Assert.ThrowsAny<IOException>(link.Read);
         }
 
+        using var silent = await LinkAsync();
         _cluster.Pods.Single().Start();
 
-        await runtime.AllocatedAsync(default);
+        await runtime.AllocatedAsync(default).WaitAsync(Timeouts.Hang);
         Assert.False(runtime.IsQueued);
         Assert.Equal(0, await process.Exit);
     }
@@ -192,15 +201,79 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         await using var process = runtime.Start(Silent);
         await UntilAsync(() => _cluster.Pods.Count == 1);
         using var link = await LinkAsync();
-        using var agent = new SealedChannel(link, Convert.FromHexString($"{_cluster.Pods.Single().Container["env"]![0]!["value"]}"), false);
+        using var agent = AgentOn(link);
 
-        agent.Send(new Frame(FrameKind.Hello));
-        agent.Send(new Frame(FrameKind.Probe));
         agent.Send(new Frame(FrameKind.FileEnd));
         agent.Send(new Frame(FrameKind.Exit));
 
-        Assert.Equal(CodeGuard.Interrupted, await process.Exit);
+        Assert.Equal(1, await process.Exit);
         Assert.Equal("rows", await File.ReadAllTextAsync(Folder["table"]));
+    }
+
+    [SandboxTheory]
+    [InlineData("large", 2000, "of scratch space")]
+    [InlineData("../outside", 1, "cannot be copied")]
+    [InlineData("./", 1, "cannot be copied")]
+    public async Task Relay_FileThatItMustNotWrite_IsAFailureOfTheCodeAndLeavesNothing(string name, int bytes, string words)
+    {
+        _cluster.Waiting = "ContainerCreating";
+        _settings = _settings with { Limits = new() { Scratch = 3000 } };
+        var runtime = await OpenAsync();
+        runtime.Share(Directory.CreateDirectory(Folder["job/state"]).FullName, "/job/state");
+        await using var process = runtime.Start(Silent);
+        await UntilAsync(() => _cluster.Pods.Count == 1);
+        using var link = await LinkAsync();
+        using var agent = AgentOn(link);
+
+        agent.Send(new Frame(FrameKind.FilePart) { Data = new byte[bytes] });
+        agent.Send(new Frame(FrameKind.FileEnd, Text: name) { Data = new byte[bytes] });
+
+        Assert.Equal(1, await process.Exit.WaitAsync(Timeouts.Hang));
+        Assert.Contains(words, process.LastLine, StringComparison.Ordinal);
+        Assert.Equal([Folder["job/state"]], Directory.GetFileSystemEntries(Folder["job"], "*", SearchOption.AllDirectories));
+    }
+
+    [SandboxTheory]
+    [InlineData("OOMKilled", 1)]
+    [InlineData("Error", CodeGuard.Interrupted)]
+    public async Task Relay_ContainerThatIsKilled_IsAFailureOfTheCodeOnlyForItsMemory(string reason, int exitCode)
+    {
+        _cluster.Waiting = "ContainerCreating";
+        await using var process = (await OpenAsync()).Start(Silent);
+        await UntilAsync(() => _cluster.Pods.Count == 1);
+        using (var link = await LinkAsync())
+        {
+            using var agent = AgentOn(link);
+            Assert.Equal([FrameKind.Probe, FrameKind.Launch], [agent.Receive().Kind, agent.Receive().Kind]);
+        }
+
+        _cluster.Terminated = reason;
+
+        Assert.Equal(exitCode, await process.Exit.WaitAsync(Timeouts.Hang));
+        Assert.Equal(exitCode == 1, process.LastLine.Contains(LimitWatch.OfMemory(2L << 30), StringComparison.Ordinal));
+    }
+
+    [SandboxFact]
+    public async Task Call_OrphansBeyondTheLimit_EndsTheCode()
+    {
+        var settings = _settings with { Limits = new() { Processes = 50 } };
+        await using var process = new FunctionsProcess(CodeArchive.Load(Folder["code"]), settings)
+        {
+            Data = Write("patients/rows.txt", ""),
+        };
+
+        var fault = await Assert.ThrowsAsync<CallFaultException>(() => CallAsync(process, "orphans"));
+
+        Assert.Contains("limit of 50 processes", fault.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Runtime_InPods_TakesNeitherADataServiceNorAWorkspace()
+    {
+        var runtime = await OpenAsync();
+
+        Assert.False(ServiceForwarder.Supports(_settings));
+        Assert.Throws<CodeException>(() => runtime.ShareWorkspace(Folder.Path));
     }
 
     [Fact]
@@ -254,6 +327,15 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
 
     private Task<ICodeRuntime> OpenAsync(string? data = null) =>
         CodeRuntimes.OpenAsync(_settings, new RuntimeNeeds([], data, Folder.Path, Silent.Program), default);
+
+    /// <summary>Stands in for the agent of an isolated pod.</summary>
+    private SealedChannel AgentOn(SocketLink link)
+    {
+        var agent = new SealedChannel(link, Convert.FromHexString($"{_cluster.Pods.Single().Container["env"]![0]!["value"]}"), false);
+        agent.Send(new Frame(FrameKind.Hello));
+        agent.Send(new Frame(FrameKind.Probe));
+        return agent;
+    }
 
     private async Task<SocketLink> LinkAsync()
     {
