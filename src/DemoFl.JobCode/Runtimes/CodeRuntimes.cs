@@ -53,7 +53,13 @@ internal static class CodeRuntimes
     }
 
     /// <summary>Completes a process's description with a command's arguments and variables, and starts it.</summary>
-    public static CodeProcess Start(ProcessStartInfo start, CodeCommand command, CodeSettings settings, IReadOnlyList<string> shared, int? adopter = null)
+    public static CodeProcess Start(
+        ProcessStartInfo start,
+        CodeCommand command,
+        CodeSettings settings,
+        IReadOnlyList<string> shared,
+        int? adopter = null
+    )
     {
         start.WorkingDirectory = "/";
         foreach (string argument in command.Arguments)

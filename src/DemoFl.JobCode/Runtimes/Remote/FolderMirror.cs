@@ -38,8 +38,11 @@ internal sealed class FolderMirror(SealedChannel channel, int index, string path
 
     /// <summary>Makes this the node's copy of a folder that the code writes to elsewhere.</summary>
     /// <param name="scratch">The runtime's limit, or null.</param>
-    public void ReceiveAtNode(long? scratch) =>
-        _quota = new MirrorQuota(Stamps().ToDictionary(file => file.Key, file => file.Value.Length), scratch, () => DiskSpace.Of(_root));
+    public void ReceiveAtNode(long? scratch)
+    {
+        var sizes = Stamps().ToDictionary(file => file.Key, file => file.Value.Length);
+        _quota = new MirrorQuota(sizes, scratch, () => DiskSpace.Of(_root));
+    }
 
     /// <summary>Takes the present files for those that the other copy has.</summary>
     public void AssumeEqual() => _known = Stamps();

@@ -134,10 +134,7 @@ internal sealed class MockCluster(string folder) : IAsyncDisposable
             case ("GET", ["pods"]) when request.Query.ContainsKey("labelSelector") && _pods.IsEmpty:
                 return (200, """{"items": []}""");
             case ("GET", ["pods"]):
-                return (
-                    200,
-                    $$"""{"items": [{{(request.Query["fieldSelector"] == "metadata.name=north-0" ? OwnPod() : CodePod())}}]}"""
-                );
+                return (200, $$"""{"items": [{{(request.Query["fieldSelector"] == "metadata.name=north-0" ? OwnPod() : CodePod())}}]}""");
             default:
                 return (404, "{}");
         }

@@ -18,7 +18,7 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         @demofl.summed
         def lines(data):
             is_shut = not os.access(data, os.W_OK) and "DEMOFL_POD_SECRET" not in os.environ
-            is_shut = is_shut and not os.access(f"/proc/{os.getppid()}/environ", os.R_OK)
+            is_shut = is_shut and subprocess.run(["cat", f"/proc/{os.getppid()}/environ"], capture_output=True).returncode != 0
             return float(len(open(data).readlines()) * is_shut)
 
         @demofl.summed
@@ -262,9 +262,9 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
             Data = Write("patients/rows.txt", ""),
         };
 
-        var fault = await Assert.ThrowsAsync<CallFaultException>(() => CallAsync(process, "orphans"));
+        await Assert.ThrowsAsync<CallFaultException>(() => CallAsync(process, "orphans"));
 
-        Assert.Contains("limit of 50 processes", fault.Message, StringComparison.Ordinal);
+        Assert.Contains("limit of 50 processes", process.Lines[^1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -68,7 +68,10 @@ public sealed class SlurmChannelTests : CodeFolderTests
             received.Apply(frame);
         }
 
-        Assert.Equal([Folder["copy/a/deep/new"], Folder["copy/b"]], Directory.GetFiles(Folder["copy"], "*", SearchOption.AllDirectories).Order());
+        Assert.Equal(
+            [Folder["copy/a/deep/new"], Folder["copy/b"]],
+            Directory.GetFiles(Folder["copy"], "*", SearchOption.AllDirectories).Order()
+        );
     }
 
     [Theory]
