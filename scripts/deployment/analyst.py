@@ -3,11 +3,13 @@
 import csv
 import sys
 from pathlib import Path
+from typing import Any
 
 import demofl
 
 SITES = ["north", "ward", "south"]
-DEADLINES = {"heartbeat": "20s", "key_deadline": "5m", "close_deadline": "5m", "call_deadline": "15m", "party_deadline": "15m"}
+DEADLINES: dict[str, Any] = {
+    "heartbeat": "20s", "key_deadline": "5m", "close_deadline": "5m", "call_deadline": "15m", "party_deadline": "15m"}
 
 
 def main(host: str, port: int) -> None:

@@ -2,7 +2,6 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.JobCode;
 

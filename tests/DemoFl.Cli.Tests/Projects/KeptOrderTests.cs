@@ -1,6 +1,5 @@
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
-using DemoFl.JobCode;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Projects;
