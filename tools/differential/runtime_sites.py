@@ -63,6 +63,7 @@ class RuntimeSites(Hospitals):
         }
         shutil.rmtree(root)
         start_cluster(self)
+        (self.folder / "shared").mkdir(exist_ok=True)
         slurm = {"folder": str(self.folder / "shared"), "partition": "study", "time": "1h", "cpus": 1, "idle": f"{IDLE_SECONDS}s"}
         self.runtimes["slurm"] = {**self.runtimes["bubblewrap"], "slurm": slurm}
 

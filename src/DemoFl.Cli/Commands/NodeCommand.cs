@@ -163,7 +163,8 @@ internal sealed class NodeCommand
             string[] named = parsed.GetValue(_dataset)!;
             var data = _data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(_listDataset)!);
             bool offersTable = _code.NamesInterpreter(parsed) && data.Specs.Values.Any(Learning.Datasets.IsTable);
-            var code = _code.Read(parsed, data.TakesCode || offersTable, "data given as code:PATH, or a table and an interpreter");
+            bool runsCode = data.TakesCode || offersTable || parsed.GetValue(_runtimes.Option) is [_, ..];
+            var code = _code.Read(parsed, runsCode, "data given as code:PATH, or a table and an interpreter");
             data = _runtimes.AddTo(data with { Code = code }, parsed, _code.FirstGiven(parsed));
             return data with { Code = data.Code with { Hidden = [.. Owner.FilesOf(parsed)] } };
         }

@@ -174,9 +174,10 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
         }
 
-        if (owner is not null)
+        // A service's file that cannot be read has been reported, and would fail every runtime too.
+        if (owner is not null && !data!.Specs.Values.Any(spec => IsUnreadableService(data, spec)))
         {
-            await CheckRuntimesAsync(data!, owner);
+            await CheckRuntimesAsync(data, owner);
         }
 
         if (isNode)
@@ -190,6 +191,19 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             }
 
             await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
+        }
+    }
+
+    private static bool IsUnreadableService(DataSettings data, string spec)
+    {
+        try
+        {
+            _ = data.ServiceOf(spec);
+            return false;
+        }
+        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
+        {
+            return true;
         }
     }
 
@@ -238,11 +252,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     {
         foreach (var check in data.InEachRuntime().SelectMany(runtime => new RuntimeDoctor(runtime, owner, cancellation).Checks()))
         {
-            await CheckAsync(
-                RuntimeDoctor.Name,
-                "correct that runtime; the manual's page \"Prepare a site to run code\" has the usual causes.",
-                check
-            );
+            await CheckAsync(RuntimeDoctor.Name, "see \"Prepare a site to run code\" in the manual.", check);
         }
 
         var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(code => code.NeedsNamespaces || code.Slurm is not null);

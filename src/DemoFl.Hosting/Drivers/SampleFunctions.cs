@@ -109,8 +109,8 @@ internal sealed class SampleFunctions : IAsyncDisposable
         if (!_hasRows)
         {
             throw new InvalidDataException(
-                $"The job has no schema to draw rows from, so the shape of {request.Function}'s result is unknown. Give a file or folder "
-                    + $"like a site's as `sample`, or {StateIt}."
+                $"The job has no schema to draw rows from, so the shape of {request.Function}'s result is unknown. Give a file, folder "
+                    + $"or service:FILE like a site's as `sample`, or {StateIt}."
             );
         }
 
@@ -126,6 +126,8 @@ internal sealed class SampleFunctions : IAsyncDisposable
         if (_functions.HasFiles)
         {
             // The checks would take the files of all rows for those of a part, and then overwrite them.
+            string text = $"{request.Function} is not checked for mistakes, because the sample's workspace has files.";
+            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(request.Function, text));
             return layout;
         }
 
@@ -201,11 +203,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         try
         {
             var columns = layout.ColumnsOf(result, _table!.Rows);
-            if (!_functions!.HasFiles)
-            {
-                await new RowOrderCheck(_functions, run, _table, layout, _deadline).RunAsync(columns, cancel);
-            }
-
+            await new RowOrderCheck(_functions!, run, _table, layout, _deadline).RunAsync(columns, cancel);
             return layout;
         }
         catch (CallFaultException e)

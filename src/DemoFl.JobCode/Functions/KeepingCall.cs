@@ -26,7 +26,9 @@ internal sealed class KeepingCall(FunctionsOffer job, FunctionCall call, KeptLay
     {
         if (job.Data.Handover is null || (job.Workspace is null && job.Rehearsal is null))
         {
-            throw new NoAnswerException("only a project with a schema and max-kept-columns keeps columns; propose one, and set project");
+            throw new NoAnswerException(
+                "the job is in no project that allows kept columns; propose one with a schema and max-kept-columns"
+            );
         }
 
         job.Workspace?.Workspace.RequireRoomFor(layout, Version);

@@ -177,7 +177,8 @@ internal sealed class Sandbox : ICodeRuntime
     {
         if (Array.Find(paths, path => !Path.Exists(path)) is { } absent)
         {
-            throw new CodeException(Told, $"there is no device {absent}; correct --sandbox-device, or {SandboxDevices.UnitRemedy}");
+            string setting = Settings.Setting("devices", "--sandbox-device");
+            throw new CodeException(Told, $"there is no device {absent}; correct {setting}, or {SandboxDevices.UnitRemedy}");
         }
 
         Array.ForEach(paths, path => _arguments.AddRange("--dev-bind", path, path));
@@ -223,7 +224,8 @@ internal sealed class Sandbox : ICodeRuntime
         if (await process.Exit.WaitAsync(cancellation) != 0)
         {
             bool isGeneral = await ObstacleAsync(cancellation) is not null;
-            string remedy = isGeneral ? Remedy() : "correct --sandbox-folder, --sandbox-device or --code-env";
+            string keys = Settings.Setting("folders, devices or env", "--sandbox-folder, --sandbox-device or --code-env");
+            string remedy = isGeneral ? Remedy() : $"correct {keys}";
             throw new CodeException(Told, $"the sandbox cannot start ({process.LastLine}); {remedy}");
         }
     }

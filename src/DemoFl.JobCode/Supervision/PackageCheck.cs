@@ -56,6 +56,7 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
         limit.CancelAfter(Patience);
         try
         {
+            RequireFolders();
             await CheckAsync(limit.Token);
             await ServiceForwarder.RequireProgramAsync(settings, limit.Token);
             _hasPassed = true;
@@ -67,6 +68,17 @@ internal sealed class PackageCheck(CodeSettings settings, CodeArchive code, bool
         catch (Exception e) when (e is CodeException || Refusals.IsExpected(e))
         {
             _failure = e as CodeException ?? new CodeException(Unchecked, Refusals.Line(e).TrimEnd('.'));
+        }
+    }
+
+    /// <summary>Under Slurm, only the compute nodes need the folders that the code is shown.</summary>
+    private void RequireFolders()
+    {
+        settings.Slurm?.RequireFolder();
+        if (settings.Slurm is null && settings.Folders.FirstOrDefault(folder => !Path.Exists(folder)) is { } absent)
+        {
+            string setting = settings.Setting("folders", "--sandbox-folder");
+            throw new CodeException(Sandbox.Told, $"there is no folder {absent}; correct {setting}");
         }
     }
 

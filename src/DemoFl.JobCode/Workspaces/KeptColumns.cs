@@ -66,7 +66,9 @@ internal sealed class KeptColumns(Workspace workspace, Func<SchemaField[]> annou
             var call = Array.Find(calls, kept => kept.Version == field.KeptBy && kept.Names.Contains(field.Name));
             if (call is null || call.Data != workspace.Digest())
             {
-                string cause = call is null ? "the project has not kept that version of" : "its table has changed since it kept";
+                string cause = call is null
+                    ? "the workspace was emptied, or has not kept that version of"
+                    : "its table has changed since it kept";
                 return $"{cause} the column '{TextTable.Printable(field.Name)}'; call its function in a new job, and use its schema";
             }
         }

@@ -81,12 +81,12 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
 
         if (settings.Python is null)
         {
-            RefuseAny(["launcher"], "python");
+            RefuseAny(["launcher"], "python. Set that");
         }
 
         if (settings.Sandbox == SandboxKind.None)
         {
-            RefuseAny(["folders", "devices"], "a sandbox");
+            RefuseAny(["folders", "devices"], "a sandbox. Turn it on");
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
     {
         if (Text("image") is not { } text)
         {
-            RefuseAny(["engine", .. KeysUnder("kubernetes")], "an image");
+            RefuseAny(["engine", .. KeysUnder("kubernetes")], $"an image. Set runtimes.{name}.image");
             return null;
         }
 
@@ -181,11 +181,11 @@ internal sealed partial class RuntimeKeys(string name, IEnumerable<RuntimeEntry>
             var text => throw Error(key, $"is '{text}'. Use a duration such as 10m or 8h"),
         };
 
-    private void RefuseAny(string[] keys, string missing)
+    private void RefuseAny(string[] keys, string needAndRemedy)
     {
         if (Array.Find(keys, _values.Contains) is { } given)
         {
-            throw Error(given, $"needs {missing}. Leave it out");
+            throw Error(given, $"needs {needAndRemedy}, or leave the key out");
         }
     }
 

@@ -25,18 +25,17 @@ internal sealed class RuntimeOptions
     /// <exception cref="CliException">A runtime is malformed, or would have no effect.</exception>
     public DataSettings AddTo(DataSettings data, ParseResult parsed, string? shorthand)
     {
-        var entries = parsed.GetValue(Option)!.Select(EntryOf);
+        var entries = parsed.GetValue(Option)!.Select(EntryOf).ToArray();
+        if (shorthand is not null && entries.Any(entry => entry.Runtime == RuntimeKey.Default))
+        {
+            throw new CliException($"{shorthand} and runtimes.default both describe the default runtime. Leave one of them out.");
+        }
+
         var read = entries.GroupBy(entry => entry.Runtime).Select(keys => new RuntimeKeys(keys.Key, keys).Read());
         var runtimes = read.Select(runtime => runtime with { Label = LabelOf(parsed) }).ToList();
         if (runtimes is [])
         {
             return data;
-        }
-
-        var listedDefault = runtimes.Find(runtime => runtime.Name is "");
-        if (listedDefault is not null && shorthand is not null)
-        {
-            throw new CliException($"{shorthand} and runtimes.default both describe the default runtime. Leave one of them out.");
         }
 
         if (shorthand is not null && data.Code is { Python: null, Rscript: null })
@@ -46,6 +45,7 @@ internal sealed class RuntimeOptions
             );
         }
 
+        var listedDefault = runtimes.Find(runtime => runtime.Name is "");
         data = data with { Code = listedDefault ?? data.Code, Runtimes = runtimes.FindAll(runtime => runtime.Name is not "") };
         return data.TakesCode
             ? data

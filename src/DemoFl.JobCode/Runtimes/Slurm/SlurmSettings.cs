@@ -28,10 +28,21 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
 
     public IAllocation Allocation(RemoteLaunch launch) => new SlurmAllocation(launch.Settings);
 
+    /// <summary>A folder that the node made itself, as for a share that is not mounted, would be one that no compute node sees.</summary>
+    /// <exception cref="CodeException">It does not exist.</exception>
+    public void RequireFolder()
+    {
+        if (!Directory.Exists(Folder))
+        {
+            throw new CodeException(RemoteRuntime.Told, $"there is no folder {Folder}; mount or create it, or correct slurm.folder");
+        }
+    }
+
     /// <summary>Makes the private folder of one allocation.</summary>
     /// <exception cref="CodeException">Another user could replace it.</exception>
     public string CreateFolder(string label)
     {
+        RequireFolder();
         string ofNode = Path.Combine(Folder, NameOf(label));
         if (!Path.Exists(ofNode))
         {

@@ -15,6 +15,11 @@ public static class PublicBounds
     public static string? Objection(TableTask task)
     {
         var fields = task.Schema.Fields;
+        if (fields.FirstOrDefault(field => field is { KeptBy: not null, IsExcluded: false }) is { } kept)
+        {
+            return $"differential privacy does not cover kept columns, such as '{kept.Name}'; use a schema without them";
+        }
+
         if (fields.FirstOrDefault(f => f.Type == FieldType.Date && f.Parts.Contains(DatePart.Day)) is { } date)
         {
             return $"the schema has the day of '{date.Name}' as a number, which has no bounds; leave \"day\" out of its parts";

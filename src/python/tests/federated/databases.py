@@ -12,7 +12,7 @@ from typing import Any, Iterator
 
 from harness.waiting import wait_for
 
-EXAMPLE = Path(__file__).resolve().parents[4] / "examples" / "methods" / "cohort-study"
+EXAMPLE = Path(__file__).resolve().parents[4] / "examples" / "cohort-study"
 TLS_NAME = "warehouse.invalid"
 PROGRAMS = f"{os.environ['PATH']}:/usr/sbin"
 

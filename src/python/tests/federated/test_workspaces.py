@@ -234,6 +234,13 @@ def test_a_function_that_loses_the_order_of_its_rows_is_refused_on_the_sample(st
         study.call("first", "misplaced")
 
 
+def test_the_order_of_rows_is_checked_also_after_another_function_has_written_a_file(study):
+    with study.analyst.open(study.code, project=study.propose("ordered"), progress=False) as sites:
+        sites.call("write", {"size": 10})
+        with pytest.raises(demofl.Error, match="'twice' do not follow their rows"):
+            sites.call("misplaced", {})
+
+
 def test_another_project_sees_neither_files_nor_columns(study):
     project = study.propose("private")
     schema = study.call(project, "powers", exponent=2)

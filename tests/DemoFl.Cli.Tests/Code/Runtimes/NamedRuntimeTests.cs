@@ -61,6 +61,7 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
     [InlineData("runtimes: {a: {rscript: r, launcher: torchrun}}", "launcher needs python")]
     [InlineData("runtimes: {a: {python: p, env: {DEMOFL_DATA: x}}}", "runtimes.a.env names DEMOFL_DATA")]
     [InlineData("runtimes: {default: {python: p}}\ncode-rscript: r", "both describe the default runtime")]
+    [InlineData("runtimes: {default: {memory: 1G}}\ncode-python: p", "both describe the default runtime")]
     public void Config_RuntimeThatCannotWork_IsRefused(string yaml, string words) =>
         Assert.Contains(words, Assert.Throws<CliException>(() => Read(yaml)).Message, StringComparison.Ordinal);
 

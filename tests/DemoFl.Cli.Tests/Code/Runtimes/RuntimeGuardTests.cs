@@ -31,6 +31,15 @@ public sealed class RuntimeGuardTests : RuntimeFolderTests
     }
 
     [Fact]
+    public void CreateFolder_SlurmFolderThatIsMissing_IsRefusedAndNotMade()
+    {
+        var slurm = new SlurmSettings(Folder["unmounted"], Program: []);
+
+        Assert.Contains("slurm.folder", Assert.Throws<CodeException>(() => slurm.CreateFolder("node")).Message, StringComparison.Ordinal);
+        Assert.False(Path.Exists(Folder["unmounted"]));
+    }
+
+    [Fact]
     public void Breach_TemporaryFilesOnDiskBeyondTheMemoryLimit_IsFound()
     {
         Write("work/cache", new string('x', 2000));
