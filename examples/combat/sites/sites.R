@@ -28,7 +28,7 @@ site_effects <- function(standardised) {
   }
 }
 
-harmonise <- kept(function(table, coefficients, sigma) {
+harmonise <- kept_at_site(function(table, coefficients, sigma) {
   expected <- cbind(1, covariates_of(table)) %*% coefficients
   standardised <- sweep(as.matrix(table[regions]) - expected, 2, sigma, "/")
   standardised[!complete.cases(standardised), ] <- NA

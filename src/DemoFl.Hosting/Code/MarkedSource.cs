@@ -97,7 +97,7 @@ internal static partial class MarkedSource
     [GeneratedRegex(@"@(\w+\.)?(summed|released|kept)\b(?s:.*?)\bdef\s+(?<name>\w+)\s*\(", Linear)]
     private static partial Regex Decorated();
 
-    [GeneratedRegex(@"(?<name>[\w.]+)\s*(<-|=)\s*(\w+(\.|::))?(summed|released|kept)\s*\(", Linear)]
+    [GeneratedRegex(@"(?<name>[\w.]+)\s*(<-|=)\s*(\w+(\.|::))?(summed|released|kept_at_site)\s*\(", Linear)]
     private static partial Regex Assigned();
 
     [GeneratedRegex(@"\A\s*(fun\s*=\s*)?(function|\\)\s*\(", Linear)]

@@ -12,6 +12,9 @@ internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, P
     /// <summary>The terms that hold here.</summary>
     public ProjectScope Scope => Terms.Scope.Within(Request.Narrowed ?? Terms.Scope);
 
+    /// <summary>Whether the owner's approval stands, also after the project's end.</summary>
+    public bool IsApproved => Request.State == RequestState.Approved;
+
     private string Book => Path.ChangeExtension(Approvals.Folder, extension: null);
 
     /// <summary>Null unless the request is for a project that this release understands.</summary>

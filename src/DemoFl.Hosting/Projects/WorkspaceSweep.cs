@@ -59,7 +59,7 @@ internal sealed class WorkspaceSweep(string state, TimeProvider clock)
         var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
         var project = ProjectOf(folder, record);
         DateOnly[] withoutApproval = [record.Ends, today];
-        var ends = project is { Request.State: RequestState.Approved } ? project.Scope.Ends : withoutApproval.Min();
+        var ends = project is { IsApproved: true } ? project.Scope.Ends : withoutApproval.Min();
         bool isNarrowed = project is not null && record.Columns.Except(project.Scope.Columns).Any();
         if (isNarrowed || today.DayNumber - ends.DayNumber > ProjectScope.WorkspaceDays)
         {

@@ -21,14 +21,14 @@ released <- function(fun, max_rows = 100, arguments = list()) {
   mark_function(fun, "released", row_limit(max_rows), arguments)
 }
 
-kept <- function(fun, arguments = list()) {
+kept_at_site <- function(fun, arguments = list()) {
   mark_function(fun, "kept", 0L, arguments)
 }
 
-workspace <- function() {
+site_workspace <- function() {
   folder <- Sys.getenv("DEMOFL_WORKSPACE")
   if (!nzchar(folder)) {
-    refuse_value("There is no workspace here. Call workspace() in the code of a job whose project has max_workspace.")
+    refuse_value("There is no workspace here. Call site_workspace() in the code of a job whose project has max_workspace.")
   }
   folder
 }

@@ -32,7 +32,7 @@ prepare_session <- function() {
   marks <- list(
     summed = summed, released = released, site_seed = site_seed, arg_column = arg_column, arg_category = arg_category,
     arg_formula = arg_formula, arg_unchecked = arg_unchecked, arg_one_of = arg_one_of, arg_plain_name = arg_plain_name,
-    arg_numbers = arg_numbers, kept = kept, workspace = workspace
+    arg_numbers = arg_numbers, kept_at_site = kept_at_site, site_workspace = site_workspace
   )
   from_package <- function(package, name) {
     package <- as.character(substitute(package))

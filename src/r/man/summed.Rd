@@ -1,8 +1,8 @@
 \name{summed}
 \alias{summed}
 \alias{released}
-\alias{kept}
-\alias{workspace}
+\alias{kept_at_site}
+\alias{site_workspace}
 \alias{site_seed}
 \title{Mark a site function}
 \description{
@@ -12,8 +12,8 @@ by secure aggregation, and the analyst sees only their total. A \code{released} 
 \usage{
 summed(fun, by_site = FALSE, arguments = list())
 released(fun, max_rows = 100, arguments = list())
-kept(fun, arguments = list())
-workspace()
+kept_at_site(fun, arguments = list())
+site_workspace()
 site_seed(seed)
 }
 \arguments{
@@ -31,14 +31,14 @@ rows, and \code{NA}, \code{NaN} and \code{Inf} fail the call. A released functio
 
 After \code{set.seed(site_seed(seed))}, each site draws its own random numbers, which follow from the seed and the site's name.
 
-A \code{kept} function returns a data frame or a named list of columns, with one number or factor level for each row. They stay at the
-site, and the call returns a schema by which the project's later jobs use them. \code{workspace} is the folder in which the project's code
+A \code{kept_at_site} function returns a data frame or a named list of columns, with one number or factor level for each row. They stay at the
+site, and the call returns a schema by which the project's later jobs use them. \code{site_workspace} is the folder in which the project's code
 keeps files at a site.
 
 Sites provide these functions, and need not install this package.
 }
 \value{The marks return the function, which you can still call on a data frame of your own. \code{site_seed} returns an integer, and
-\code{workspace} a path.}
+\code{site_workspace} a path.}
 \examples{
 moments <- summed(function(table, column) {
   values <- na.omit(table[[column]])

@@ -71,8 +71,8 @@ def read(table):
     return sum(path.stat().st_size for path in demofl.workspace().glob("crops"))
 '''
 R_FUNCTIONS = """
-powers <- kept(function(table) {
-  writeLines("12345", file.path(workspace(), "crops"))
+powers <- kept_at_site(function(table) {
+  writeLines("12345", file.path(site_workspace(), "crops"))
   by_age <- table[order(table$age), ]
   transform(by_age, power = age^2)["power"]
 })
