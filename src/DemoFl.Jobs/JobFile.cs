@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 
 namespace DemoFl.Jobs;
@@ -9,6 +10,9 @@ namespace DemoFl.Jobs;
 public static class JobFile
 {
     private static readonly SettingsFile Form = new("job file", "run", JobSettings.All.Select(s => s.Key));
+
+    /// <summary>The last content of each descriptor, such as <c>/dev/stdin</c>, from which a job file was read.</summary>
+    private static readonly ConcurrentDictionary<string, (IReadOnlyList<SettingEntry> Entries, SettingError[] Errors)> Piped = new();
 
     /// <summary>Reads and validates a job file, with <c>key=value</c> overrides.</summary>
     /// <param name="path">The file, or null for the defaults.</param>
@@ -35,7 +39,7 @@ public static class JobFile
     /// <summary>The keys that a file and its overrides set, with their values as written and not validated.</summary>
     internal static Dictionary<string, string> Peek(string? path, IReadOnlyList<string> overrides)
     {
-        var given = (path is null ? [] : Form.Read(path, [])).Select(entry => $"{entry.Key}={string.Join(',', entry.Texts ?? [])}");
+        var given = (path is null ? [] : ReadEntries(path, [])).Select(entry => $"{entry.Key}={string.Join(',', entry.Texts ?? [])}");
         return given.Concat(overrides).Select(text => text.Split('=', 2)).GroupBy(p => p[0]).ToDictionary(g => g.Key, g => g.Last()[^1]);
     }
 
@@ -63,12 +67,34 @@ public static class JobFile
     /// </summary>
     private static IReadOnlyList<SettingEntry> ReadSome(string path, List<SettingError> errors)
     {
-        var entries = Form.Read(path, errors);
+        var entries = ReadEntries(path, errors);
         return entries.Count > 0 || errors.Count > 0
             ? entries
             : throw new SettingsException(
                 $"{path} is empty: it sets no key. Write 'key: value' lines or copy the file again; name no job file to run the defaults."
             );
+    }
+
+    /// <summary>A command reads its job file several times, and a pipe gives its content only once.</summary>
+    private static IReadOnlyList<SettingEntry> ReadEntries(string path, List<SettingError> errors)
+    {
+        List<SettingError> found = [];
+        var entries = Form.Read(path, found);
+        if (path is "/dev/stdin" || path.StartsWith("/dev/fd/", StringComparison.Ordinal))
+        {
+            if (entries.Count > 0 || found.Count > 0)
+            {
+                Piped[path] = (entries, [.. found]);
+            }
+            else if (Piped.TryGetValue(path, out var earlier))
+            {
+                entries = earlier.Entries;
+                found.AddRange(earlier.Errors);
+            }
+        }
+
+        errors.AddRange(found);
+        return entries;
     }
 
     /// <summary>A study plan's schema or model that is not in the working directory is looked for beside the plan.</summary>
