@@ -118,8 +118,8 @@ public sealed class DriveTests : FolderTests
         {
             await first.NextAsync();
             ErrorTable.AssertSays(
-                "The job has no schema to draw rows from, so the shape of {function}'s result is unknown. Give a file or folder like a "
-                    + "site's as `sample`, or state an example of the result as `returns`.",
+                "The job has no schema to draw rows from, so the shape of {function}'s result is unknown. Give a file, folder or "
+                    + "service:FILE like a site's as `sample`, or state an example of the result as `returns`.",
                 ExitCode.Usage,
                 JsonNode.Parse(await first.CallAsync("size"))!.AsObject().Text("message")
             );
