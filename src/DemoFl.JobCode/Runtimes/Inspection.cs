@@ -5,6 +5,9 @@ namespace DemoFl.JobCode;
 /// <summary>The output of a script of ours that describes an interpreter.</summary>
 internal sealed record Inspection(bool HasSucceeded, string[] Lines, string LastLine)
 {
+    /// <summary>The variable with the packages to look for. They are the analyst's text, and so stand in no command line.</summary>
+    public const string Requirements = "DEMOFL_REQUIREMENTS";
+
     private const int MaxRemembered = 256;
 
     /// <summary>A pod takes long to start, and a pinned image gives the same answer each time.</summary>

@@ -10,6 +10,11 @@ namespace DemoFl.JobCode;
 /// <param name="Missing">The indexes of the requirements that it does not meet.</param>
 internal sealed record PythonInstallation(string Executable, string[] Folders, string[] SearchPath, int[] Missing)
 {
+    /// <summary>Runs the module as <c>python -m</c> would. It takes the requirements as arguments, in every release.</summary>
+    private const string Script =
+        $"import os, runpy, sys; sys.argv += filter(None, os.environ.get('{Inspection.Requirements}', '').split(';')); "
+        + "runpy.run_module('demofl._installation', run_name='__main__')";
+
     /// <summary>Those of Python and of the used packages, by their names. A package demofl of release 7 states none.</summary>
     public Dictionary<string, string>? Versions { get; init; }
 
@@ -55,7 +60,8 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
     )
     {
         string python = settings.Python!;
-        var command = new CodeCommand(settings.PathOf(python), ["-m", "demofl._installation", .. options, .. packages]);
+        var command = new CodeCommand(settings.PathOf(python), ["-c", Script, .. options]);
+        command.Variables[Inspection.Requirements] = string.Join(';', packages);
         command.Variables[UsedPackages.Variable] = string.Join(' ', used);
         var place = await CodeRuntimes.ForInspectionAsync(settings with { Variables = new Dictionary<string, string>() }, cancellation);
         var output = await Inspection.RunAsync(settings, place, command, cancellation);

@@ -14,9 +14,9 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
     /// <summary>Debian's R has links to this folder in its home.</summary>
     private const string Configuration = "/etc/R";
 
-    /// <summary>The arguments are each package's name and its lowest version. The runner itself stands in for the package demofl.</summary>
-    private const string Script = """
-        wanted <- matrix(commandArgs(trailingOnly = TRUE), nrow = 2)
+    /// <summary>The requirements are each package's name and lowest version. The runner itself stands in for the package demofl.</summary>
+    private const string Script = $$"""
+        wanted <- matrix(strsplit(Sys.getenv("{{Inspection.Requirements}}"), " ")[[1]], nrow = 2)
         is_met <- function(name, lowest) {
           name == "demofl" || tryCatch(utils::packageVersion(name) >= numeric_version(lowest), error = function(error) FALSE)
         }
@@ -52,7 +52,8 @@ internal sealed record RInstallation(string Executable, string[] Folders, string
         await File.WriteAllTextAsync(script, Script + "\n", cancellation);
         var wanted = packages.SelectMany(package => $"{package}>=0".Split(">=", StringSplitOptions.TrimEntries).Take(2));
         var place = await CodeRuntimes.ForInspectionAsync(settings, cancellation);
-        var command = new CodeCommand(executable, ["--vanilla", place.Show(script, "/job/installation.R"), .. wanted]);
+        var command = new CodeCommand(executable, ["--vanilla", place.Show(script, "/job/installation.R")]);
+        command.Variables[Inspection.Requirements] = string.Join(' ', wanted);
         command.Variables[UsedPackages.Variable] = string.Join(' ', used);
         var output = await Inspection.RunAsync(settings, place, command, cancellation);
         if (!output.HasSucceeded || ValuesOf("home") is not [var home])

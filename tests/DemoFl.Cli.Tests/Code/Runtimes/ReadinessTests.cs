@@ -16,7 +16,7 @@ public sealed class ReadinessTests : RuntimeFolderTests
         var (_, output, _) = await ConsoleRun.InvokeAsync("doctor", "--config", config);
 
         Assert.Matches("(?m)^ok +code +runtime sound: .* runs a function in a sandbox", output);
-        Assert.Matches("(?mi)^fail +code +runtime broken: .* cannot run a function", output);
+        Assert.Matches("(?mi)^fail +code +runtime broken: .* cannot run a function.*[^.]\\. Fix: ", output);
     }
 
     [SandboxFact]
@@ -36,6 +36,33 @@ public sealed class ReadinessTests : RuntimeFolderTests
             var offer = new JobOffer(default, null!, new(), default);
             Assert.Throws<UnreadTableException>(() => check.Require("north", offer)).Work!(default);
             return Record.Exception(() => check.Require("north", offer));
+        }
+    }
+
+    [FunctionsProcessTests.RSandboxFact]
+    public async Task Packages_AnalystsRequirements_ReachNoCommandLine()
+    {
+        var settings = new CodeSettings { Python = Recorded(Interpreter.Path), Rscript = Recorded("Rscript") };
+        TestContext.Set("PYTHONPATH", Interpreter.Package);
+
+        var inPython = await Assert.ThrowsAsync<CodeException>(() =>
+            PythonInstallation.ForFunctionsAsync(settings, ["numpy", "rare >=2, <3"], used: [], default)
+        );
+        var inR = await Assert.ThrowsAsync<CodeException>(() => RInstallation.RequireAsync(settings, ["stats", "rare >= 2"], [], default));
+
+        Assert.Equal(["its Python lacks rare >=2, <3", "its R lacks rare >= 2"], [inPython.Told, inR.Told]);
+        Assert.DoesNotContain("rare", File.ReadAllText(Folder["arguments"]), StringComparison.Ordinal);
+
+        string Recorded(string program)
+        {
+            string script = $"#!/bin/sh\necho \"$@\" >>'{Folder["arguments"]}'\nexec '{CodeProcess.Find(program)}' \"$@\"\n";
+            var file = new FileInfo(Write($"recorded-{Path.GetFileName(program)}", script));
+            if (!OperatingSystem.IsWindows())
+            {
+                file.UnixFileMode |= UnixFileMode.UserExecute;
+            }
+
+            return file.FullName;
         }
     }
 
