@@ -14,6 +14,7 @@ namespace DemoFl.Hosting.Projects;
 /// Digests all that decides which values a project's code can read: a table's bytes, its options and mapping, and the policy's columns.
 /// The order of the rows counts, because a kept column has its values in that order. Thread-safe.
 /// </summary>
+/// <remarks>Each job has its own, because a copy of a file can have the size and the date of the one that it replaces.</remarks>
 internal sealed class DatasetDigests(NodeHost host)
 {
     /// <summary>By path. A file is read again only after it has been written.</summary>

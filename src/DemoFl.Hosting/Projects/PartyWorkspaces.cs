@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -12,7 +13,7 @@ namespace DemoFl.Hosting.Projects;
 /// <summary>Gives one party's jobs the workspaces of their projects, and holds them to the rules of those. Thread-safe.</summary>
 internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int party)
 {
-    private readonly DatasetDigests _digests = new(host);
+    private readonly ConcurrentDictionary<RunId, DatasetDigests> _digests = new();
 
     /// <summary>The kept columns that a job may read.</summary>
     public IKeptColumns ColumnsOf(JobOffer offer) =>
@@ -81,7 +82,8 @@ internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int
         }
 
         var folder = new WorkspaceFolder(host.Owner.State, project.Id, host.NameOf(party));
-        return new Workspace(folder, project, () => _digests.Of(offer.Dataset ?? DataSettings.Unnamed));
+        var digests = _digests.GetOrAdd(offer.Run, _ => new DatasetDigests(host));
+        return new Workspace(folder, project, () => digests.Of(offer.Dataset ?? DataSettings.Unnamed));
     }
 
     /// <summary>The workspace if the job reads its files or columns; otherwise null.</summary>

@@ -51,7 +51,9 @@ public sealed class KeptColumnTests
         await service.ApproveAsync(Keeping);
         string schema = await service.KeepAsync(shift: 1);
         string[] lines = File.ReadAllLines(service.Folder["north.csv"]);
+        var written = File.GetLastWriteTimeUtc(service.Folder["north.csv"]);
         File.WriteAllLines(service.Folder["north.csv"], [lines[0], .. lines[2..], lines[1]]);
+        File.SetLastWriteTimeUtc(service.Folder["north.csv"], written);
 
         await service.FailureAsync(await service.SubmitAsync([.. Question, schema]), "its table has changed since it kept");
 
