@@ -7,7 +7,6 @@ using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;
 using DemoFl.Node.Connections;
 using DemoFl.Protocol;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Configuration;
 
@@ -16,7 +15,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 {
     private const string NewKit = "install the newest kit from the organiser.";
 
-    private readonly List<Finding> _findings = [];
+    private readonly FindingList _findings = [];
     private readonly NodeCommand _node = new();
     private readonly InstitutionCommand _institution = new();
     private readonly StatusCommand _status = new();
@@ -33,7 +32,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     public async Task<IReadOnlyList<Finding>> CheckFileAsync(string path)
     {
         FileKind kind = default;
-        bool isRead = Check("config", "correct the file; `demofl config schema KIND` lists the keys.", () =>
+        bool isRead = _findings.Check("config", "correct the file; `demofl config schema KIND` lists the keys.", () =>
         {
             (kind, string command) = KindOf(path);
             Parse(command, $"--config={path}");
@@ -60,7 +59,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
     public async Task<IReadOnlyList<Finding>> CheckProfileAsync(string name)
     {
-        bool isRead = Check("config", "correct the profile, or install your kit again.", () =>
+        bool isRead = _findings.Check("config", "correct the profile, or install your kit again.", () =>
         {
             Parse("status", $"--profile={name}");
             return Profiles.PathOf(name);
@@ -73,11 +72,15 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         var servers = Value<Uri[]>(Flags.Server)!;
         if (await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), PathOf(Flags.TlsCert), PathOf(Flags.TlsKey)))
         {
-            await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
-            {
-                await _status.Server.StatusAsync(_parsed, cancellation);
-                return Finding.Ok("token", "the server admits this user");
-            });
+            await _findings.CheckAsync(
+                "token",
+                "ask the organiser whether the federation file lists you, with your newest request.",
+                async () =>
+                {
+                    await _status.Server.StatusAsync(_parsed, cancellation);
+                    return Finding.Ok("token", "the server admits this user");
+                }
+            );
         }
 
         return _findings;
@@ -132,12 +135,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
         catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
         {
-            Failed("data", e, "correct the keys for the datasets and the runtimes.");
+            _findings.Failed("data", e, "correct the keys for the datasets and the runtimes.");
         }
 
         if (data is not null)
         {
-            Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
+            _findings.Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
             {
                 owner = (isNode ? _node.Owner : _institution.Owner).Read(_parsed, keys, data);
                 return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
@@ -146,38 +149,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
         using var opened = owner;
         CheckPartyDisks(keys, data, isNode);
-        foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
+        if (owner is not null)
         {
-            string fix = DataSettings.ServicePathOf(spec) is { } file
-                ? $"correct {file}; its service must be running."
-                : "correct the key data, dataset or trainer; a trainer must be running.";
-            await CheckAsync("data", fix, async () =>
-            {
-                using var catalog = new DatasetCatalog(
-                    data! with
-                    {
-                        Specs = new Dictionary<string, string> { [name] = spec },
-                    },
-                    owner!,
-                    ["doctor"]
-                );
-                await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
-                if (data.ServiceOf(spec) is { } service)
-                {
-                    using var connection = await JobCode.ServiceRelay.ConnectAsync(service, cancellation);
-                    return Finding.Ok("data", $"{spec} answers at {service.Address}");
-                }
-
-                return DataSettings.IsTrainer(spec) || (DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec)) is not null
-                    ? Finding.Ok("data", spec)
-                    : Finding.Warn("data", $"{spec} is synthetic.", "name your own data with the key data.");
-            });
-        }
-
-        // A service's file that cannot be read has been reported, and would fail every runtime too.
-        if (owner is not null && !data!.Specs.Values.Any(spec => IsUnreadableService(data, spec)))
-        {
-            await CheckRuntimesAsync(data, owner);
+            await new DataDoctor(data!, owner, _findings, cancellation).CheckAsync(Value<string>(Flags.Name)!);
         }
 
         if (isNode)
@@ -191,19 +165,6 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             }
 
             await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
-        }
-    }
-
-    private static bool IsUnreadableService(DataSettings data, string spec)
-    {
-        try
-        {
-            _ = data.ServiceOf(spec);
-            return false;
-        }
-        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
-        {
-            return true;
         }
     }
 
@@ -248,20 +209,6 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
     }
 
-    private async Task CheckRuntimesAsync(DataSettings data, DataOwner owner)
-    {
-        foreach (var check in data.InEachRuntime().SelectMany(runtime => new RuntimeDoctor(runtime, owner, cancellation).Checks()))
-        {
-            await CheckAsync(RuntimeDoctor.Name, "see \"Prepare a site to run code\" in the manual.", check);
-        }
-
-        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(code => code.NeedsNamespaces || code.Slurm is not null);
-        if (runtimes.ToArray() is [_, ..] confined && UnitCheck.Of(Value<string>(Flags.Name)!, confined) is { } unit)
-        {
-            _findings.Add(unit);
-        }
-    }
-
     /// <summary>The node itself refuses an omitted server only once that server coordinates.</summary>
     private void CheckPolicyServers(DataOwner? owner, SignedRoster? roster)
     {
@@ -291,7 +238,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         string? authority = Path.Combine(folder, "ca.crt") is var beside && File.Exists(beside) ? beside : null;
         if (PathOf(Flags.TlsCert) is { } certificate)
         {
-            Check("tls", NewKit, () =>
+            _findings.Check("tls", NewKit, () =>
             {
                 using var own = PemFiles.LoadOwnCertificate(certificate, PathOf(Flags.TlsKey) ?? certificate);
                 return Expiry(CertificateExpiry.OfServer("this server", CertificateExpiry.EndOf(own.Encoded) ?? own.Certificate.NotAfter));
@@ -305,7 +252,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     {
         if (PathOf(option) is { } path)
         {
-            Check("tls", $"give {option} the CA's certificate.", () =>
+            _findings.Check("tls", $"give {option} the CA's certificate.", () =>
             {
                 var end = new FederationTrust(PemFiles.LoadCertificates(path)).AuthorityEnd;
                 return Expiry(CertificateExpiry.OfAuthority(option, end));
@@ -338,7 +285,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             return null;
         }
 
-        Check("roster", $"restore the file, or {NewKit}", () =>
+        _findings.Check("roster", $"restore the file, or {NewKit}", () =>
         {
             signed = SignedRoster.LoadIfSigned(path) is { } pinned ? Newest(pinned, state) : null;
             var members = signed?.Content.Members ?? (PathOf(Flags.Peers) is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
@@ -397,45 +344,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            return Failed("tls", e, NewKit);
+            return _findings.Failed("tls", e, NewKit);
         }
-    }
-
-    private bool Check(string name, string fix, Func<string> check)
-    {
-        return Check(name, fix, Passed);
-
-        Finding Passed() => Finding.Ok(name, check());
-    }
-
-    private bool Check(string name, string fix, Func<Finding> check)
-    {
-        try
-        {
-            _findings.Add(check());
-            return true;
-        }
-        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
-        {
-            return Failed(name, e, fix);
-        }
-    }
-
-    private async Task CheckAsync(string name, string fix, Func<Task<Finding>> check)
-    {
-        try
-        {
-            _findings.Add(await check());
-        }
-        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
-        {
-            Failed(name, e, fix);
-        }
-    }
-
-    private bool Failed(string name, Exception cause, string fix)
-    {
-        _findings.Add(Finding.Fail(name, (cause is CliException ? cause.Message : Refusals.Line(cause)).ReplaceLineEndings(" "), fix));
-        return false;
     }
 }

@@ -24,5 +24,7 @@ internal sealed record Finding(string Name, Verdict Verdict, string Detail, stri
     };
 
     public override string ToString() =>
-        $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Detail)}{(Fix is null ? "" : $" Fix: {Fix}")}";
+        $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Detail)}{Remedy}";
+
+    private string Remedy => Fix is null ? "" : $"{(Detail.EndsWith('.') ? "" : ".")} Fix: {Fix}";
 }
