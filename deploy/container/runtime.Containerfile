@@ -4,9 +4,9 @@
 ARG BASE_IMAGE=docker.io/library/debian:bookworm-slim
 
 FROM ${BASE_IMAGE}
-# Under Kubernetes, the node copies its own program into the pod, and that needs OpenSSL and libstdc++.
+# Under Kubernetes, the node copies its own program into the pod, and that needs OpenSSL and libstdc++. A data service needs socat.
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends libssl3 libstdc++6 \
+    && apt-get install --yes --no-install-recommends libssl3 libstdc++6 socat \
         python3 python3-grpcio python3-protobuf python3-numpy python3-pandas r-base-core r-recommended \
     && rm -rf /var/lib/apt/lists/*
 COPY src/python/demofl /usr/lib/python3/dist-packages/demofl
