@@ -152,7 +152,7 @@ def _figure_faults(loop: PlainLoop, step: int, sites: Sequence[int], table: demo
     expected = {"n": len(labels), "loss": loop.loss(step, sites), "accuracy": np.mean((logits > 0) == labels)}
     for name, value in expected.items():
         yield from _differences(f"the evaluation's {name} at {whose}", found[name], value)
-    if loop.draw.trainer != "flower":
+    if loop.draw.has_curves:
         tolerance = _ROUNDING if len(sites) == 1 else _BINNED_AUC
         yield from _differences(f"the evaluation's AUC at {whose}", found["AUC"], loop.auc(step, sites), tolerance)
 

@@ -20,7 +20,10 @@ _SHIFTS = [0.9, -0.8, 0.1, 0.6, -0.5, -0.9]
 
 
 class Draw(NamedTuple):
-    """With ``local``, each site adds an offset of its own to the logit. With ``stopping``, the model overfits after a few rounds."""
+    """With ``local``, each site adds an offset of its own to the logit. With ``stopping``, the model overfits after a few rounds.
+
+    With ``project``, the service's jobs belong to one. With ``runtime``, their code runs in a named runtime that has limits.
+    """
 
     trainer: str
     seed: int
@@ -32,11 +35,18 @@ class Draw(NamedTuple):
     local: bool = False
     resuming: bool = False
     stopping: bool = False
+    project: bool = False
+    runtime: bool = False
 
     @property
     def sites(self) -> range:
         """A service samples in groups of three."""
         return range(6 if self.sampling else 3)
+
+    @property
+    def has_curves(self) -> bool:
+        """A Flower client gives no scores, and no project covers curves."""
+        return self.trainer != "flower" and not self.project
 
     def kind_at(self, site: int) -> str:
         """Only the first site has a kind that would import PyTorch or scikit-learn again in each job."""

@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any, Dict, Iterator, List, NamedTuple
 
 import numpy as np
-from harness.waiting import JOB_SECONDS
 from pair_service import PATIENT, SharedService, warnings_in
 from studies import KINDS, draw_question
 from study_sites import StudySites
@@ -17,18 +16,22 @@ from study_tables import draw_study_table
 import demofl
 
 _RELATIVE_ERROR = 1e-9
+_LARGE_SITE = 100
 
 
 class Plan(NamedTuple):
     """The seed draws the table and the ``drawn`` questions as `scripts/differential studies` does.
 
     With ``fewer_sites``, one question leaves out a site if there are more than three. With ``cohort``, the plan has a filter.
+    With ``project``, it is asked within one, and with ``settling``, it goes on without its small sites if three large ones remain.
     """
 
     seed: int
     by_site: bool = False
     cohort: bool = False
     fewer_sites: bool = False
+    project: bool = False
+    settling: bool = False
     drawn: int = 4
 
     def __str__(self) -> str:
@@ -38,16 +41,17 @@ class Plan(NamedTuple):
 def check(plan: Plan, service: SharedService) -> str:
     sites = StudySites(service.host, draw_study_table(plan.seed), plan.seed, Path("sites").absolute())
     names = service.new_names(len(sites.data))
+    settles = plan.settling and len(names) > 3 and sum(len(rows) >= _LARGE_SITE for rows in sites.table.sites) >= 3
     keys = {
         "task": "study", "schema": sites.folder / "schema.json", "sites": names, "questions": _questions_of(plan, sites, names),
-        "by_site": plan.by_site, "where": "age >= 45" if plan.cohort else None}
+        "by_site": plan.by_site, "where": "age >= 45" if plan.cohort else None, "settle_after": "1h" if settles else None}
     rehearsed = demofl.run(dict(zip(names, sites.data)), progress=False, **keys, **PATIENT)
     with contextlib.ExitStack() as stack:
-        job = service.submit(stack, **keys)
         for name, data in zip(names, sites.data):
             service.join(stack, name, data)
-        service.approve_all(names, 1)
-        real = job.wait(progress=False, timeout=JOB_SECONDS)
+        if plan.project:
+            keys["project"] = service.approved_project(names, schema=keys["schema"])
+        real = service.finish_with_owners(service.submit(stack, **keys), names)
 
     faults = list(_differences("", _content_of(rehearsed), _content_of(real)))
     assert not faults, "\n".join(faults[:10])

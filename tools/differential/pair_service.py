@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import contextlib
+import datetime
 import itertools
+import json
 from pathlib import Path
 from typing import Any, Iterable, List
 
 from harness.command_host import CommandHost
-from harness.service import Service
+from harness.service import Service, finish
+from harness.waiting import wait_for
 
 import demofl
 
@@ -44,6 +47,25 @@ class SharedService(Service):
         node = demofl.join(
             self.address, data, name=name, keys=name, policy=policy, stay=True, wait=False, ignore_warnings=_OF_THE_SETUP, **options)
         return stack.enter_context(node)
+
+    def approved_project(self, names: List[str], **terms: Any) -> demofl.Project:
+        """It is the first request of each of these nodes, which have joined."""
+        ends = datetime.date.today() + datetime.timedelta(days=30)
+        project = self.analyst.propose(name=f"of-{names[0]}", purpose="A draw", sites=names, min_sites=3, ends=str(ends), **terms)
+        self.approve_all(names, 1)
+        return project
+
+    def finish_with_owners(self, job: demofl.RemoteJob, names: List[str]) -> demofl.Result:
+        """The owners approve whatever the job asks of them."""
+        def has_ended() -> bool:
+            for keys in (Path(name).absolute() for name in names):
+                requests = json.loads(self.run("approve", f"--keys={keys}", "--json"))["requests"]
+                for number in (request["number"] for request in requests if request["state"] == "pending"):
+                    self.approve(keys, number)
+            return job.state not in ("waiting", "running")
+
+        wait_for(has_ended, f"the end of job {job.number}")
+        return finish(job)
 
     def approve_all(self, names: Iterable[str], request: int) -> None:
         """A draw's nodes have their keys in its working directory."""

@@ -19,6 +19,7 @@ import demofl
 
 _ENTRY = "import os, pathlib, pair_sites\ntrainer = pair_sites.trainer_at(pathlib.Path(os.environ['DEMOFL_DATA']))\n"
 _CODE = ["pair_data.py", "pair_sites.py", "pair_torch.py", "pair_lightning.py"]
+_NAMED_RUNTIME = {"runtimes": [f"study.python={sys.executable}", "study.memory=4G", "study.scratch=1G"]}
 _TAKING_TURNS = ["pytorch", "made", "lightning", "scikit"]
 
 
@@ -53,7 +54,7 @@ def _training_keys(draw: Draw, is_second: bool = False) -> Dict[str, Any]:
 def _evaluation_keys(draw: Draw, trained: demofl.Result) -> Dict[str, Any]:
     model = trained.folder / "best.safetensors" if draw.stopping else trained
     return {
-        "task": "evaluate", "models": model, "curves": draw.trainer != "flower", "by_site": draw.by_site,
+        "task": "evaluate", "models": model, "curves": draw.has_curves, "by_site": draw.by_site,
         "code": "code" if draw.code else None}
 
 
@@ -97,17 +98,21 @@ def _locally(draw: Draw, folders: List[Path]) -> Runs:
 
 def _on_service(draw: Draw, folders: List[Path], service: SharedService) -> Runs:
     names = service.new_names(len(folders))
-    common = {"sites": names, "start": Path("local/start.safetensors")}
+    place: Dict[str, Any] = {"sites": names, "runtime": "study" if draw.runtime else None}
     marks = _interrupt(draw, folders, HANG)
     waits = _marked([folder / WAIT for folder in folders if draw.turns])
     takes_turns = draw.turns and draw.trainer in _TAKING_TURNS and not draw.code
     with contextlib.ExitStack() as stack:
         if draw.code:
-            nodes = [service.join(stack, name, f"code:{folder}", code_python=sys.executable) for name, folder in zip(names, folders)]
+            options = _NAMED_RUNTIME if draw.runtime else {"code_python": sys.executable}
+            nodes = [service.join(stack, name, f"code:{folder}", **options) for name, folder in zip(names, folders)]
         else:
             nodes = [service.join(stack, name, trainer_at(folder)) for name, folder in zip(names, folders)]
+        if draw.project:
+            place["project"] = service.approved_project(names, work="training")
+        common = {**place, "start": Path("local/start.safetensors")}
         first = service.submit(stack, **common, **_training_keys(draw))
-        service.approve_all(names if draw.code else [], 1)
+        service.approve_all(names if draw.code else [], 2 if draw.project else 1)
         if draw.turns:
             _await_round(first, 1)
             second = service.submit(stack, **common, **_training_keys(draw, is_second=True))
@@ -125,7 +130,7 @@ def _on_service(draw: Draw, folders: List[Path], service: SharedService) -> Runs
             assert service.events(first, "suspended") or not takes_turns, "the jobs take no turns"
         if draw.evaluation:
             keys = _evaluation_keys(draw, runs.trained)
-            job = service.submit(stack, sites=names, **keys)
+            job = service.submit(stack, **place, **keys)
             if keys["curves"]:
                 service.approve_all(names, 2 if draw.code else 1)
             runs.evaluated = job.wait(progress=False, timeout=JOB_SECONDS)

@@ -28,7 +28,7 @@ from pair_plans import Plan
 from pair_service import SharedService
 
 FEATURES = ["evaluation", "by_site", "sampling", "turns", "code"]
-OPTIONS = ["local", "resuming", "stopping"]
+OPTIONS = ["local", "resuming", "stopping", "project"]
 TRAINERS = ["pytorch", "made", "script", "ranks", "arrays", "function", "custom", "flower", "scikit", "lightning"]
 PLANS = 12
 
@@ -51,8 +51,12 @@ def draws(seed: int) -> List[Union[Draw, Plan]]:
     pairs = [{feature: True, **partner} for partner, feature in itertools.product(partners, FEATURES)]
     pairs.remove({"code": True, "trainer": "made"})  # only a local run takes a function as trainer=
     training = [_completed(pair, choice, 1000 * seed + number) for number, pair in enumerate(pairs)]
-    plans = [Plan(1000 * seed + number, number % 3 > 0, choice.random() < 0.5, choice.random() < 0.5) for number in range(PLANS)]
-    return [*training, *plans]
+    return [*training, *(_plan(choice, 1000 * seed + number, by_site=number % 3 > 0) for number in range(PLANS))]
+
+
+def _plan(choice: random.Random, seed: int, by_site: bool) -> Plan:
+    cohort, fewer_sites, project, settling = (choice.random() < 0.5 for _ in range(4))
+    return Plan(seed, by_site, cohort, fewer_sites, project, settling)
 
 
 def _completed(pair: Dict[str, Any], choice: random.Random, seed: int) -> Draw:
@@ -64,6 +68,7 @@ def _completed(pair: Dict[str, Any], choice: random.Random, seed: int) -> Draw:
     draw["local"] &= draw["trainer"] in _WITH_LOCAL_STATE
     if draw["trainer"] == "flower" and draw.get("code"):
         draw["local"] = False  # a new process cannot tell which numbers of a client object are its own layers
+    draw["runtime"] = bool(draw.get("code")) and choice.random() < 0.5
     return Draw(seed=seed, **draw)
 
 
