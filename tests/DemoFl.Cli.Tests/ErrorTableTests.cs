@@ -49,7 +49,8 @@ public sealed class ErrorTableTests
         "is no column of the table", "is not allowed there", "must use a column, and have no name",
 
         // Of a kept function's result, which only a driver with Python or R has, and of a server that lies: tested beside their layout.
-        "A kept function returns", "cannot name a kept column", "' cannot be kept.", "under different versions", "keeps columns, so its job",
+        "A kept function returns", "cannot name a kept column", "' cannot be kept.", "under different versions",
+        "keeps columns, so its job",
 
         // Needs a runner of another release.
         "The reply has an unknown warning",

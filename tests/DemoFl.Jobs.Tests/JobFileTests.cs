@@ -147,6 +147,19 @@ public sealed class JobFileTests : FolderTests
             { "close-deadline", ["1s", "1h"], ["999ms", "2h", "1d", "-Infinitys", "Infinityh", "NaNms"] },
         };
 
+    [LinuxFact]
+    public void Read_FromAPipeASecondTime_GivesTheSameJob()
+    {
+        using var writer = new System.IO.Pipes.AnonymousPipeServerStream(System.IO.Pipes.PipeDirection.Out);
+        using var reader = writer.ClientSafePipeHandle;
+        string path = $"/dev/fd/{writer.GetClientHandleAsString()}";
+        writer.Write("rounds: 17\n"u8);
+        writer.Dispose();
+
+        Assert.Equal("17", JobFile.Peek(path, [])["rounds"]);
+        Assert.Equal("17", JobFile.Peek(path, [])["rounds"]);
+    }
+
     [Fact]
     public void Read_NothingGiven_IsTheDocumentedDefault()
     {

@@ -180,7 +180,8 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode ScriptRestarted = new(
         "script-restarted",
         Owner,
-        "A script was started again after a crash, or in a new container or allocation. It has its local tensors back, but all its other variables start afresh.",
+        "A script was started again after a crash, or in a new container or allocation. It has its local tensors back, but all its "
+            + "other variables start afresh.",
         "Create optimisers and schedules inside the loop, and give a random split of the data a fixed seed."
     );
 

@@ -41,7 +41,7 @@ internal sealed class QueuedJob(JobEntry entry)
     /// <summary>The consecutive aborts that had counted when the last turn ended. The next run counts on from them.</summary>
     public int Aborts { get; set; }
 
-    /// <summary>The time at which its sites were last found to have left their clusters' queues. The gather-deadline counts from it.</summary>
+    /// <summary>When its sites were last found to have left their clusters' queues. The gather-deadline counts from it.</summary>
     public DateTimeOffset QueuesLeft { get; private set; }
 
     /// <summary>Notes whether a site waits in its cluster's queue. The job may have had no turn since the last look.</summary>
