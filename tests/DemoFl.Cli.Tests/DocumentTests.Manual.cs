@@ -12,7 +12,6 @@ public sealed partial class DocumentTests
         "benchmark-tables.md",
         "cli.md",
         "csharp-api.md",
-        "csharp-libraries.md",
         "diagnostics.md",
         "job-keys.md",
         "metrics.md",

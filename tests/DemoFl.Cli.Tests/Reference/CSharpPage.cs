@@ -15,37 +15,6 @@ internal static partial class CSharpPage
 
         """;
 
-    private const string LibrariesIntroduction = """
-        # C# libraries
-
-        These libraries lie underneath the [SDK](../reference/csharp-api.md), and serve for [extending DemoFl](extending.md). Every type in
-        a signature has an entry on one of the two pages.
-
-        The namespace `DemoFl.V1` is generated from the [wire protocol](../reference/protocol.md). Other types are public so that
-        DemoFl's libraries can call each other: they stay compatible once released, but are hidden from IntelliSense. Each library's
-        `PublicAPI.Shipped.txt` lists its released members, including those for compatibility that this page omits.
-
-        """;
-
-    private const string Notation = """
-
-        The libraries underneath use the protocol's symbols, and some names that differ from the manual's:
-
-        | In the libraries | Meaning |
-        |---|---|
-        | W_t, W_i, d | the global model of round t, party i's trained model, and their number of parameters |
-        | B, k_min, N_l | the parties in a sum, the job's `k-min`, and its number of `leaders` |
-        | c, C_max, H | the job's `clip`, its `max-samples`, and SHA-256 |
-        | subject, order, layout | task, round request, aggregation mode |
-        | lanes | counters that are aggregated beside an update |
-        | book, record | disclosure log, node log |
-        | authority, vouch for | certificate authority (CA), authenticate |
-        | judge, judgement | evaluate a model or verify a key; a model's metrics |
-        | objection | the reason for a refusal |
-        | pages | the console and the other routes of the HTTP port |
-
-        """;
-
     private static readonly (string Title, string Types)[] SdkTopics =
     [
         ("Run, join or host", "Federation JobOptions LocalRunOptions JoinOptions FederationServerOptions"),
@@ -104,8 +73,8 @@ internal static partial class CSharpPage
 
     public static string WriteSdk() => Write(SdkIntroduction, SdkTopics, [.. OtherTypes.Where(IsInSdk)]);
 
-    public static string WriteLibraries() =>
-        Write(LibrariesIntroduction + Notation, LibraryTopics, [.. OtherTypes.Where(type => !IsInSdk(type))]);
+    /// <summary>The entries that the site appends to docs/develop/csharp-libraries.md, which has their introduction.</summary>
+    public static string WriteLibraries() => Write("", LibraryTopics, [.. OtherTypes.Where(type => !IsInSdk(type))]);
 
     private static bool IsInSdk(Type type) => type.Assembly.GetName().Name is "DemoFl.Sdk" or "DemoFl.TorchSharp";
 

@@ -38,8 +38,17 @@ public sealed class ReferenceTests
     [Fact]
     public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.WriteSdk());
 
+    /// <summary>The entries are not committed. <c>scripts/site</c> runs this test for their file.</summary>
     [Fact]
-    public void Page_CSharpLibraries_IsUpToDate() => GeneratedPage.Verify("develop/csharp-libraries.md", CSharpPage.WriteLibraries());
+    public void Page_CSharpLibraries_IsWrittenForTheSite()
+    {
+        string entries = CSharpPage.WriteLibraries();
+        Assert.Contains("### JobFile", entries, StringComparison.Ordinal);
+
+        string folder = Path.Combine(Repository.Root, "artifacts", "reference");
+        Directory.CreateDirectory(folder);
+        File.WriteAllText(Path.Combine(folder, "csharp-libraries.md"), entries);
+    }
 
     [Fact]
     public void Page_PolicyKeys_IsUpToDate()
