@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import os
 import re
+import sys
 import tempfile
 from pathlib import Path
 
@@ -32,8 +33,12 @@ def measure(folder: Path, rows: int) -> None:
     with Service(folder) as service:
         service.start_server()
         for name, table in zip(SITES, write_sites(folder, rows)):
-            service.start_node(name, f"--data={table}", "--allow=cox")
-        service.analyst.run(**MODELS["cox"], schema=folder / "schema.json", sites=SITES, progress=False, timeout=JOB_SECONDS)
+            service.start_node(name, f"--data={table}")
+        job = service.analyst.submit(task="study", questions={"cox": MODELS["cox"]}, schema=folder / "schema.json", sites=SITES)
+        for name in SITES:
+            service.approve(name)
+        if not job.wait(progress=False, timeout=JOB_SECONDS).questions:
+            sys.exit("The sites have not answered.")
         report(service, f"A Cox model on {rows:,} rows of ten columns at each site")
 
 
