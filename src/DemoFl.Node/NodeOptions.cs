@@ -76,6 +76,9 @@ public sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
     internal Action? BeforeAnswer { get; init; }
 
+    /// <inheritdoc cref="Standby.JobData.ObjectionToParties"/>
+    internal Func<RoundOrder, string?>? ObjectionToParties { get; init; }
+
     /// <inheritdoc cref="Standby.JobData.ChargeProject"/>
     internal Func<RoundOrder, Learning.PartyAnswer, Privacy.OwnerBook?>? ChargeProject { get; init; }
 

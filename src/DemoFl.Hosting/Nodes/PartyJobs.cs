@@ -77,7 +77,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
             BeforeAnswer = BeforeAnswer,
-            ChargeProject = (current, order, answer) => Consent.Projects.Release(current, Consent, order, answer),
+            ObjectionToParties = (current, order) => PartyProjects.ObjectionToParties(current, Consent, order),
+            ChargeProject = Consent.Projects.Release,
             IsQueued = code?.IsQueued,
             BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),

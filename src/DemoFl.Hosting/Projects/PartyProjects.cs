@@ -87,7 +87,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
                 KeepForTraining(offer, table);
             }
 
-            Workspaces.RequireToJoin(offer, consent, datasets.Find(offer.Dataset)!.TableLogOf(party)?.Table ?? _name);
+            Workspaces.RequireToJoin(offer, consent, PlaceNameOf(offer));
         }
         catch (NoAnswerException refusal)
         {
@@ -143,10 +143,28 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         }
     }
 
+    /// <summary>
+    /// Null unless a round has a party from outside the job's project. This comes before the answer is computed, because that records the
+    /// round's sites, and later jobs would then be compared with a set that was never summed.
+    /// </summary>
+    public static string? ObjectionToParties(JobOffer offer, JobConsent consent, RoundOrder order)
+    {
+        if (offer.Project is "")
+        {
+            return null;
+        }
+
+        string[] sites = ProjectTerms.Find(offer.Project)?.Sites ?? [];
+        bool hasUnlisted = order.Participants.Any(other => !sites.Any(site => consent.IsListed(site, other)));
+        var strangers = order.Participants.Select(other => consent.NameOf($"{other.Value}")).OfType<string>().Except(sites);
+        bool hasOthers = hasUnlisted || strangers.Any() || order.Participants.Length > sites.Length;
+        return hasOthers ? "the round has a party that is not among the project's sites" : null;
+    }
+
     /// <summary>Checks and counts an answer before it leaves. Questions and calls have been charged before they were computed.</summary>
     /// <returns>The disclosure log with the project's counts, whose head the leaders keep; null outside a project.</returns>
     /// <exception cref="NoAnswerException">The answer lies outside the project, or needs the owner.</exception>
-    public OwnerBook? Release(JobOffer offer, JobConsent consent, RoundOrder order, PartyAnswer answer)
+    public OwnerBook? Release(JobOffer offer, RoundOrder order, PartyAnswer answer)
     {
         if (Of(offer) is not { } project)
         {
@@ -154,14 +172,6 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         }
 
         RequireWithinScope(offer, project);
-        var sites = project.Terms.Sites;
-        bool hasUnlisted = order.Participants.Any(other => !sites.Any(site => consent.IsListed(site, other)));
-        var strangers = order.Participants.Select(other => consent.NameOf($"{other.Value}")).OfType<string>().Except(sites);
-        if (hasUnlisted || strangers.Any() || order.Participants.Length > sites.Length)
-        {
-            throw new NoAnswerException("the round has a party that is not among the project's sites");
-        }
-
         Workspaces.Release(offer, order, answer);
         var book = OwnerBook.Open(project.Place.Book);
         var job = JobOf(offer);
@@ -288,9 +298,12 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
         }
 
         Reports.Add(project.Id, source.Book);
-        string place = datasets.Find(offer.Dataset)!.TableLogOf(party)?.Table ?? _name;
-        consent.RequireApproved(offer, new ApprovalPlace(place, source.Approvals), request, isOutdated: () => false);
+        consent.RequireApproved(offer, new ApprovalPlace(PlaceNameOf(offer), source.Approvals), request, isOutdated: () => false);
     }
+
+    /// <summary>The name under which the owner's commands list and number the dataset's requests.</summary>
+    private string PlaceNameOf(JobOffer offer) =>
+        datasets.Find(offer.Dataset)!.TableLogOf(party) is { } log ? Path.GetFullPath(log.Table) : _name;
 
     /// <summary>An answer with noise hides a few changed persons, and is bounded by the privacy budget.</summary>
     private void RequireKnownVersion(JobOffer offer, ProjectConsent project, ProjectTable table)

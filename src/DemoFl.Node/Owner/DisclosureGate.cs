@@ -27,6 +27,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private Action? BeforeVector { get; init; }
 
+    private Func<RoundOrder, string?>? ObjectionToParties { get; init; }
+
     private Func<RoundOrder, PartyAnswer, OwnerBook?>? ChargeProject { get; init; }
 
     private ITrustPolicy? Trust { get; init; }
@@ -56,6 +58,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Dataset = options.Dataset,
             BeforeAnswer = options.BeforeAnswer,
             BeforeVector = options.BeforeVector,
+            ObjectionToParties = options.ObjectionToParties,
             ChargeProject = options.ChargeProject,
             Trust = options.Trust,
             Floors = options.Policy,
@@ -162,6 +165,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         var declared = Declarations.Of(order);
         var resolved = _rules with { Policy = LeaderNames.Resolve(_rules.Policy, Trust) };
         return NotAllowed(declared)
+            ?? (ObjectionToParties?.Invoke(order) is { } ofProject ? new PartyRefusal(ofProject, ofProject) : null)
             ?? resolved.OfRound(order, leaders, Self, Dataset)
             ?? (declared.SumsStaySecret ? OutsideLeaders(order, leaders) : null);
     }

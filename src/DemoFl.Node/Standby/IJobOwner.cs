@@ -89,6 +89,9 @@ internal sealed record JobData(
     /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
     public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
 
+    /// <summary>Why the job's project rules out a round's parties, or null.</summary>
+    public Func<JobOffer, RoundOrder, string?> ObjectionToParties { get; init; } = (_, _) => null;
+
     /// <summary>Checks and counts an answer in the job's project, and returns the log of the counts; null outside a project.</summary>
     public Func<JobOffer, RoundOrder, PartyAnswer, OwnerBook?> ChargeProject { get; init; } = (_, _, _) => null;
 

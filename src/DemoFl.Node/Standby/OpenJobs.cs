@@ -35,6 +35,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
         node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
         node = node with { AcceptsUnsignedCode = data.AcceptsUnsignedCode, BeforeVector = data.BeforeVector, IsQueued = data.IsQueued };
+        node = node with { ObjectionToParties = order => data.ObjectionToParties(offer, order) };
         node = node with { ChargeProject = (order, answer) => data.ChargeProject(offer, order, answer) };
         bool isApproved = owner.ApprovesJobs || offer.Declaration.NeedsApproval || offer.Project is not "";
         return isApproved ? Confined(node, offer) : node;
