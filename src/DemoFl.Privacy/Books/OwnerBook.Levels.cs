@@ -126,7 +126,7 @@ public sealed partial class OwnerBook
         {
             throw new BookRefusalException(
                 $"the filter differs from that of an earlier job in fewer than {filter.MinRows} of its rows; use the earlier filter, or "
-                    + "have the owner set level audited"
+                    + "have the owner set level audited and train outside a project"
             );
         }
 

@@ -106,7 +106,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <param name="run">The run.</param>
     /// <param name="task">A task with a filter.</param>
     /// <param name="rows">The rows that it keeps.</param>
-    /// <param name="level">The owner's level. Audited flags a filter within m rows of an earlier one; strict refuses it.</param>
+    /// <param name="level">The owner's level. Audited flags a filter within m rows of an earlier one; strict and a project refuse it.</param>
     /// <exception cref="NoAnswerException">The disclosure log refuses the filter.</exception>
     public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
     {
@@ -114,7 +114,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         var kept = SketchKeptRows(task, rows, book);
         string text = $"training where {task.Filter!.Text}";
         var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [kept]);
-        bool refusesClose = level != ProtectionLevel.Audited;
+        bool refusesClose = level != ProtectionLevel.Audited || Project is not null;
         ExactGroup.Enter(() => book.EnterFilter(question, refusesClose));
     }
 
