@@ -152,17 +152,18 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <summary>Withdraws the approval of a plan that now reveals more than its owner was told.</summary>
     /// <returns>The refusal; null if the plan's project accepts the new findings.</returns>
     /// <exception cref="NoAnswerException">The job waits for the owner.</exception>
-    public string? AskAgain(OwnerRequest plan)
+    public string? AskAgain(OwnerRequest plan, bool lacksSites = false)
     {
-        const string Reason = "after other answers, the plan needs approval again";
+        string cause = lacksSites ? "without the missing sites" : "after other answers";
+        string reason = source.Project is null ? $"{cause}, the plan needs approval again" : $"{cause}, the question reveals more";
         if (DecideByProject(plan))
         {
             return null;
         }
 
         source.Approvals.Submit(plan);
-        string refusal = $"{Reason}; {plan.HowToApprove}";
-        return Await(plan, Reason) ? throw new NoAnswerException(refusal) { Waits = true } : refusal;
+        string refusal = $"{reason}; {plan.HowToApprove}";
+        return Await(plan, reason) ? throw new NoAnswerException(refusal) { Waits = true } : refusal;
     }
 
     private static OwnerRequest RequestOf(RowFilter filter) =>

@@ -23,6 +23,9 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     /// <summary>Whether the sites of the sums are not known yet.</summary>
     public bool IsSettling => Plan.MaySettle && Announced is null;
 
+    /// <summary>The announced sites that the plan has settled without.</summary>
+    public string[] Missing => [.. (Announced ?? Plan).Sites.Except(Plan.Sites)];
+
     /// <summary>The questions that cover this site's rows.</summary>
     public IEnumerable<PlannedQuestion> Own => Plan.Questions.Where(question => Plan.Asks(question, Site));
 

@@ -186,7 +186,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         int others = questions + code + new EarlierSets(dataset, Offer).Count;
         bool hasNews = isStart || others != (_otherAnswers ?? others);
         var request = hasNews ? new PlanReview(Offer, dataset, cancellation).RevealsMore() : null;
-        if (request is not null && dataset.Consent.AskAgain(request) is { } refusal)
+        if (request is not null && dataset.Consent.AskAgain(request, lacksSites: Offer.Missing is not []) is { } refusal)
         {
             return refusal;
         }

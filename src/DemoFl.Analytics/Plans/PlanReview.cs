@@ -77,9 +77,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         ];
         var summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
         {
-            Answers =
-                $"The analyst, the server's users and all {_plan.Sites.Length} sites get exact totals "
-                + $"for {PlanWords.Count(offer.Own.Count(), "question")}.",
+            Answers = Recipients(),
             Also = string.Join(' ', also.Where(sentence => sentence is not "")),
         };
         string[] disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings);
@@ -146,7 +144,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Summary = summary with
             {
                 Worst = isWorse ? worst : summary.Worst,
-                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(),
+                Answers = _plan.MaySettle ? Recipients() : summary.Answers,
+                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(known.Noun),
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
@@ -162,10 +161,22 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         return version.Fields.Any(field => fields[field].KeptBy is not null);
     }
 
-    private string CauseOfNewFindings() =>
-        offer.Announced?.Sites.Except(_plan.Sites).ToArray() is [_, ..] missing
-            ? $"Without {RequestWords.List(missing, words: 4)}, this plan reveals more than before."
-            : "After other answers, this plan reveals more than before.";
+    private string Recipients()
+    {
+        string quantifier = offer switch
+        {
+            { IsSettling: true } => "up to",
+            { Missing: not [] } => "the remaining",
+            _ => "all",
+        };
+        return $"The analyst, the server's users and {quantifier} {_plan.Sites.Length} sites get exact totals "
+            + $"for {PlanWords.Count(offer.Own.Count(), "question")}.";
+    }
+
+    private string CauseOfNewFindings(string noun) =>
+        offer.Missing is [_, ..] missing
+            ? $"Without {RequestWords.List(missing, words: 4)}, this {noun} reveals more than before."
+            : $"After other answers, this {noun} reveals more than before.";
 
     /// <summary>A doubtful reading can make a value missing or rare, so neither then counts as chance.</summary>
     private static DisclosureFinding[] WithReadings(DisclosureFinding[] findings, string[] doubtful) =>
@@ -218,8 +229,9 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 $"The answers are exact, and cells under {_plan.MinRows} {(version.HasRepeats ? "persons" : "rows")} are suppressed:",
                 PlanWords.Results(offer.Own)
             ),
-            "Every site of the plan receives the sums of all questions. "
-                + $"{(_plan.Project is null ? "Any analyst" : "The project's analysts")} can run it again until you revoke your approval.",
+            _plan.Project is null
+                ? "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval."
+                : "Every site that takes part receives the sums. The project's analysts can ask again until you revoke your approval.",
         ];
 
     private Amended AmendedBy(OwnerRequest earlier, TableVersion version)

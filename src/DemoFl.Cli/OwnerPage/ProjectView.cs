@@ -3,7 +3,6 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Hosting.Projects;
 using DemoFl.Privacy;
-using DemoFl.V1;
 
 namespace DemoFl.Cli.OwnerPage;
 
@@ -42,7 +41,7 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
     {
         var (shown, project) = stewarded;
         var (used, problem) = ReadUse(project);
-        return new ProjectView(shown.Digest, project.Terms.Name, StateOf(stewarded, now), project.Terms.Scope, project.Scope)
+        return new ProjectView(shown.Digest, project.Terms.Name, stewarded.StateAt(now), project.Terms.Scope, project.Scope)
         {
             Narrowing = RequestView.NarrowingOf(shown.Request),
             IsOpen = project.IsOpenAt(now),
@@ -54,16 +53,6 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
                 project.ReadFindings().Select(EntryOf).Reverse()
             ),
         };
-    }
-
-    private static string StateOf(StewardedProject stewarded, DateTimeOffset now)
-    {
-        if (stewarded.IsEnded)
-        {
-            return "ended";
-        }
-
-        return stewarded.Project.StateAt(now) == ProjectState.Expired ? "expired" : stewarded.Shown.StateName;
     }
 
     /// <summary>A damaged disclosure log must not keep the steward from ending the project.</summary>

@@ -269,15 +269,15 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
         if (state == RequestState.Denied)
         {
             string note = approvals.NoteOf(request);
-            var denied = new Holdup(DenialNote.AddTo($"its owner has denied the {request.Kind}", note))
+            var denied = new Holdup(DenialNote.AddTo($"its owner has denied the {request.Noun}", note))
             {
                 IsLifted = () => IsLifted() || approvals.NoteOf(request) != note,
             };
-            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the {request.Kind} {request.Id}"}");
+            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the {request.Noun} {request.Id}"}");
         }
 
         string review = $"review it with {new RequestNumbers(host.Owner.State).CommandFor(place.Name, approvals.Find(request) ?? request)}";
-        string title = request.Job?.Title ?? $"the {request.Kind}";
+        string title = request.Job?.Title ?? $"the {request.Noun}";
         string subject = job.Project is "" ? "" : $" of {(request.Kind == RequestKind.Plan ? "this question" : title)}";
         var waiting = Waiting with { Told = Waiting.Told + subject + concerns, IsLifted = IsLifted };
         throw waiting.ToException(name, $"{title} waits for approval; {review}");

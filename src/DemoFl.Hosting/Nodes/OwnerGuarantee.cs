@@ -26,15 +26,16 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
     public string[] OfPlan(IReadOnlyList<string> sites)
     {
         int floor = Math.Max(host.Floors.MinLeaders, host.Owner.Policy?.MinLeaders ?? 0);
+        string noun = job.Project is "" ? "plan" : "question";
         List<string> sentences = [.. Sentences(sites)];
         if (job.IsRestricted)
         {
-            sentences.Add($"{JobRequests.RecipientsOf(job)} Your approval also covers this plan with other readers.");
+            sentences.Add($"{JobRequests.RecipientsOf(job)} Your approval also covers this {noun} with other readers.");
         }
 
         if (floor < job.Terms.Leaders)
         {
-            sentences.Add($"Your approval also covers this plan with only {floor} leaders, unless you raise min-leaders.");
+            sentences.Add($"Your approval also covers this {noun} with only {floor} leaders, unless you raise min-leaders.");
         }
 
         if (job.Terms.Layout == Layout.Masked && host.Owner.Policy?.Layouts?.Contains(Layout.Rotating) != false)

@@ -9,11 +9,17 @@ namespace DemoFl.Hosting.Projects;
 /// <param name="Terms">The terms as they were proposed.</param>
 internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, ProjectTerms Terms)
 {
+    /// <summary>The note of the denial with which an owner ends a project.</summary>
+    public const string EndNote = "The project is ended.";
+
     /// <summary>The terms that hold here.</summary>
     public ProjectScope Scope => Terms.Scope.Within(Request.Narrowed ?? Terms.Scope);
 
     /// <summary>Whether the owner's approval stands, also after the project's end.</summary>
     public bool IsApproved => Request.State == RequestState.Approved;
+
+    /// <summary>Whether the owner has ended it, which is stored as a denial.</summary>
+    public bool IsEnded => Request.State == RequestState.Denied && Approvals.NoteOf(Request) == EndNote;
 
     private string Book => Path.ChangeExtension(Approvals.Folder, extension: null);
 
@@ -26,7 +32,7 @@ internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, P
     public ProjectState StateAt(DateTimeOffset now) =>
         Request.State switch
         {
-            _ when Scope.HasEndedAt(now) => ProjectState.Expired,
+            _ when IsEnded || Scope.HasEndedAt(now) => ProjectState.Expired,
             RequestState.Approved => ProjectState.Approved,
             RequestState.Denied => ProjectState.Denied,
             _ => ProjectState.Pending,

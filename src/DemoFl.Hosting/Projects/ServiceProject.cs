@@ -1,5 +1,6 @@
 using DemoFl.Privacy;
 using DemoFl.V1;
+using DemoFl.Wire;
 
 namespace DemoFl.Hosting.Projects;
 
@@ -46,6 +47,8 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
     public static string StateAt(ProjectSite site) =>
         site switch
         {
+            { Standing: null or { State: ProjectState.Approved }, Refusal: NodeReports.PausedReason } => "paused",
+            { Standing.State: ProjectState.Expired } => "ended",
             { Standing: { } standing } => $"{standing.State}".ToLowerInvariant(),
             { Refusal: not "" } => "refused",
             { Online: true } => "unasked",

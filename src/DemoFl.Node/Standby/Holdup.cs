@@ -9,7 +9,7 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 {
     public static readonly Holdup Loading = new("it is reading its dataset", HoldKind.Loading) { MayPass = true };
 
-    public static readonly Holdup Paused = new("its owner has paused the node", HoldKind.Paused);
+    public static readonly Holdup Paused = new(Wire.NodeReports.PausedReason, HoldKind.Paused);
 
     public static readonly Holdup Left = new("its owner has left the job");
 

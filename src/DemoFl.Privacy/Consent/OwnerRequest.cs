@@ -51,8 +51,12 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
             RequestKind.Sites => "a changed set of sites",
             RequestKind.Figures => "the release of your own figures",
             RequestKind.Person => "a person identifier column",
-            _ => Job?.Title ?? $"a {Kind}",
+            _ => Job?.Title ?? $"a {Noun}",
         };
+
+    /// <summary>Its kind in a sentence. A project announces its questions as plans, which neither its analysts nor owners see.</summary>
+    [JsonIgnore]
+    public string Noun => Kind == RequestKind.Plan && Concerns is not null ? RequestKind.Question : Kind;
 
     /// <summary>The last clause of a refusal.</summary>
     [JsonIgnore]

@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Privacy;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;
+using DemoFl.Wire;
 
 namespace DemoFl.Relay.Jobs;
 
@@ -49,12 +50,13 @@ internal static class Proposals
         };
         var standings = presence.StandingsOf(terms.Request.Id);
         var online = presence.Online.Select(node => node.Name).ToHashSet();
+        var paused = presence.Online.Where(node => node.Paused).Select(node => node.Name).ToHashSet();
         var refusals = presence.HoldsOf(job.Number).Where(site => site.Hold.Kind == HoldKind.Refused);
         var reasons = refusals.ToLookup(site => site.Name, site => site.Hold.Reason);
         string failure = job.State == JobState.Failed ? job.Reason : "";
         foreach (string site in terms.Sites)
         {
-            string? refusal = reasons[site].FirstOrDefault() ?? exclusionOf(site);
+            string? refusal = reasons[site].FirstOrDefault() ?? exclusionOf(site) ?? (paused.Contains(site) ? NodeReports.PausedReason : null);
             entry.Sites.Add(
                 new ProjectSite
                 {

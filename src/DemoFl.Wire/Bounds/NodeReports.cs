@@ -11,6 +11,9 @@ internal static class NodeReports
     public const int MaxReasonLength = 400;
     public const int MaxProjects = 64;
 
+    /// <summary>The reason that a paused node gives for each job, and a service for each of its projects.</summary>
+    public const string PausedReason = "its owner has paused the node";
+
     private const int MaxScopeLength = 16_384;
 
     /// <summary>A copy without unknown fields, whose text is safe to print.</summary>

@@ -56,11 +56,14 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     /// <summary>Every request that waits for an owner.</summary>
     public ShownRequest[] Pending => [.. Sites.SelectMany(RequestsAt).Where(request => request.IsPending)];
 
+    private bool HasRelativePaths { get; init; }
+
     /// <param name="sites">The number of sites with a node.</param>
     /// <param name="policy">Every owner's policy.</param>
-    public static async Task<ProjectService> StartAsync(int sites = 3, OwnerPolicy? policy = null)
+    /// <param name="hasRelativePaths">Whether the nodes get their tables' paths from the working directory.</param>
+    public static async Task<ProjectService> StartAsync(int sites = 3, OwnerPolicy? policy = null, bool hasRelativePaths = false)
     {
-        var service = new ProjectService { Sites = Names[..sites] };
+        var service = new ProjectService { Sites = Names[..sites], HasRelativePaths = hasRelativePaths };
         await service.StartAsync(policy ?? new OwnerPolicy());
         return service;
     }
@@ -230,7 +233,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy)
     {
         using var owner = new DataOwner(policy, Folder[name]);
-        var data = new DataSettings(new Dictionary<string, string> { [""] = Folder[$"{name}.csv"] }, new(), 1);
+        string table = HasRelativePaths ? Path.GetRelativePath(".", Folder[$"{name}.csv"]) : Folder[$"{name}.csv"];
+        var data = new DataSettings(new Dictionary<string, string> { [""] = table }, new(), 1);
         var host = new NodeHost([_server.Address], name, owner, data, trust, this)
         {
             Stays = true,

@@ -59,7 +59,7 @@ public sealed class ProjectServiceTests
         var request = Assert.Single(service.Pending);
         Assert.Equal(Risk.High, request.Text.Risk);
         request.Decide(approves ? RequestState.Approved : RequestState.Denied);
-        await (approves ? service.ResultAsync(job) : service.FailureAsync(job, "its owner has denied the plan"));
+        await (approves ? service.ResultAsync(job) : service.FailureAsync(job, "its owner has denied the question"));
     }
 
     [Fact]
@@ -307,7 +307,7 @@ public sealed class ProjectServiceTests
         await service.StewardAsync("north", "--end");
         await service.FailureAsync(training, "withdrawn the project's approval");
         await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
-        await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "denied");
+        await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "ended");
     }
 
     [Fact]

@@ -83,8 +83,7 @@ internal sealed class NodeProjectCommand
             ["finding"] = asked.Finding,
         };
 
-    private static string StateOf(StewardedProject stewarded) =>
-        $"{stewarded.Project.StateAt(TimeProvider.System.GetUtcNow())}".ToLowerInvariant();
+    private static string StateOf(StewardedProject stewarded) => stewarded.StateAt(TimeProvider.System.GetUtcNow());
 
     private static void Write(TextWriter output, StewardedProject stewarded)
     {
@@ -127,6 +126,14 @@ internal sealed class NodeProjectCommand
         {
             Change(name is null ? [] : found, changes, parsed.GetValue(_end));
             found = Find(state, name);
+        }
+
+        if (changes is not [] && found is [{ Project.Scope: var scope }] && scope.HasEndedAt(TimeProvider.System.GetUtcNow()))
+        {
+            parsed.InvocationConfiguration.Error.WriteLine(
+                $"The last day, {scope.Ends:O}, has passed, so your node ends the project's running jobs and refuses new ones. "
+                    + "To continue the project, set a later day with --set ends=DATE."
+            );
         }
 
         if (parsed.GetValue(_empty))

@@ -12,11 +12,6 @@ namespace DemoFl.Cli.Commands.Projects;
 /// <param name="Project">The project.</param>
 internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project)
 {
-    private const string EndNote = "The project is ended.";
-
-    /// <summary>Whether its denial came from <see cref="End"/>.</summary>
-    public bool IsEnded => Shown.Note == EndNote;
-
     /// <summary>The projects among some requests.</summary>
     public static StewardedProject[] In(IEnumerable<ShownRequest> requests) =>
         [
@@ -25,6 +20,17 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
             where project is not null
             select new StewardedProject(shown, project),
         ];
+
+    /// <summary>Its state for the owner: pending, withdrawn, approved, denied, ended or expired.</summary>
+    public string StateAt(DateTimeOffset now)
+    {
+        if (Project.IsEnded)
+        {
+            return "ended";
+        }
+
+        return Project.Scope.HasEndedAt(now) ? "expired" : Shown.StateName;
+    }
 
     /// <summary>Changes the scope within the proposed terms. That holds for running jobs too, from their next answer.</summary>
     /// <param name="changes">Each <c>key=value</c>, with one of <see cref="ProjectFile.OwnerKeys"/>.</param>
@@ -63,7 +69,7 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
         Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Request.Id) : null;
 
     /// <summary>Denies the project, which ends its running jobs.</summary>
-    public void End() => _ = Shown.Deny(EndNote) ?? throw Gone();
+    public void End() => _ = Shown.Deny(OwnedProject.EndNote) ?? throw Gone();
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");
 

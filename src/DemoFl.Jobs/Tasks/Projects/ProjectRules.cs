@@ -97,7 +97,8 @@ internal sealed class ProjectRules(ProjectTerms terms, ProjectScope scope)
                 if (request.Released is not [] && scope.Limits.ReleasedRows == 0)
                 {
                     // Even an empty table, or the refusal of a longer one, would tell of this site alone.
-                    return "the code has released functions, and the project allows no released rows; remove them, or set max-released-rows";
+                    return "the code has released functions, and the project allows no released rows; "
+                        + "remove them, or set max-released-rows";
                 }
 
                 return ObjectionToTable(request.Schema is { } text ? ProjectRows.SchemaOf(text) : null, request.Where, request.Derive);
