@@ -2,13 +2,37 @@ using System.CommandLine;
 using DemoFl.Mutation;
 using DemoFl.Tests;
 
-var names = new Argument<string[]>("mutant") { Description = "Mutants to try; all by default.", DefaultValueFactory = _ => [.. Collection.Names] };
-var seeds = new Option<int>("--seeds") { Description = "Seeds after which a mutant counts as not caught.", DefaultValueFactory = _ => Hunt.MaxSeeds };
-var seconds = new Option<double>("--seconds") { Description = "Likewise after this time.", DefaultValueFactory = _ => Hunt.MaxTime.TotalSeconds };
+var names = new Argument<string[]>("mutant")
+{
+    Description = "Mutants to try; all by default.",
+    DefaultValueFactory = _ => [.. Collection.Names],
+};
+var seeds = new Option<int>("--seeds")
+{
+    Description = "Seeds after which a mutant counts as not caught.",
+    DefaultValueFactory = _ => Hunt.MaxSeeds,
+};
+var seconds = new Option<double>("--seconds")
+{
+    Description = "Likewise after this time.",
+    DefaultValueFactory = _ => Hunt.MaxTime.TotalSeconds,
+};
 var from = new Option<ulong?>("--from") { Description = "First seed; the mutant's own by default." };
-var control = new Option<int>("--control") { Description = "Seeds for the product as it is, which must break nothing; 0 for none.", DefaultValueFactory = _ => 2_000 };
+var control = new Option<int>("--control")
+{
+    Description = "Seeds for the product as it is, which must break nothing; 0 for none.",
+    DefaultValueFactory = _ => 2_000,
+};
 var projects = new Option<bool>("--projects") { Description = "Try the mutants in Mutants/projects instead, on a project's histories." };
-var command = new RootCommand("Tries deliberately broken variants of the product on the simulator, and says what catches each.") { names, seeds, seconds, from, control, projects };
+var command = new RootCommand("Tries deliberately broken variants of the product on the simulator, and says what catches each.")
+{
+    names,
+    seeds,
+    seconds,
+    from,
+    control,
+    projects,
+};
 command.SetAction(parsed =>
 {
     if (parsed.GetValue(projects))

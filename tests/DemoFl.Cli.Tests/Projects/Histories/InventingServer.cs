@@ -41,14 +41,16 @@ internal sealed class InventingServer
             $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
             $"ends={today.AddDays(ProjectModel.LastDay):O}",
             "work=studies,training,functions",
-            .. ProjectModel.Limits.Select(limit => $"{KeyOf(limit.Key)}={limit.Value.Proposed}"),
+            .. ProjectModel.Limits.Keys.Select(limit => $"{KeyOf(limit)}={ProjectModel.ProposedLimit(proposal, limit)}"),
         ];
         Terms = ProjectFile.Read(path: null, keys, Analyst, today);
     }
 
-    public ProjectTerms Terms { get; }
+    public ProjectTerms Terms { get; private set; }
 
     public static string KeyOf(Trait limit) => limit == Trait.Rows ? "max-released-rows" : $"max-{limit}".ToLowerInvariant();
+
+    public void Amend() => Terms = Terms with { Purpose = $"{Terms.Purpose}, amended" };
 
     /// <summary>The step without an invention that would change nothing of its job, or that its task cannot have.</summary>
     public Step Feasible(Step job)
@@ -101,6 +103,14 @@ internal sealed class InventingServer
         return step.Has(Trait.Outsider) ? [.. sites[..^1], OwnedNode.Outsider] : sites;
     }
 
+    private static string FilterOf(Step step) =>
+        step switch
+        {
+            _ when step.Has(Trait.Subgroup) => "arm == 'a'",
+            _ when step.Has(Trait.Nearby) => "arm == 'a' and age < 92",
+            _ => $"age != {OwnedNode.Oldest}",
+        };
+
     /// <summary>The keys of the job, with the defaults that <see cref="ProjectSubmission"/> would add.</summary>
     private List<string> KeysOf(Step step, string[] sites)
     {
@@ -122,7 +132,7 @@ internal sealed class InventingServer
         keys.AddRange(step.Has(Trait.Shadow) ? ["derive=age = days + 40", $"where={Cohort}"] : []);
         if (step.HasFilter && !step.Has(Trait.Shadow))
         {
-            keys.Add(step.Has(Trait.Subgroup) ? "where=arm == 'a'" : $"where=age != {OwnedNode.Oldest}");
+            keys.Add($"where={FilterOf(step)}");
         }
 
         return keys;

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace DemoFl.Cli.Tests.Projects.Histories;
 
 /// <summary>
-/// One life of a node at level strict that answers nothing without an approval. It is the real owner's side, called in the order of
+/// One life of a node that, at level strict, answers nothing without an approval. It is the real owner's side, called in the order of
 /// <see cref="ServerSession"/> and <see cref="RoundTasks"/>, without a network and without the protocol's state machine.
 /// </summary>
 internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
@@ -56,11 +56,12 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         var host = new NodeHost([], Name, _owner, data, trust, this)
         {
             Stays = true,
-            RequiresApproval = true,
+            RequiresApproval = !proposal.Has(Trait.Audited),
+            Allowed = proposal.Has(Trait.Audited) ? ["table-one", "survival", "statistics"] : [],
             Floors = new() { MinKMin = 2, MinLeaders = 2 },
             Clock = clock,
             Messages = TextWriter.Null,
-            OwnFunctions = _ => new Functions(),
+            OwnFunctions = _ => new Functions(proposal.Has(Trait.Rowless) ? 0 : ProjectModel.ReleasedRows),
             OwnMarks = MarksOf(proposal),
         };
         _datasets = new DatasetCatalog(data, _owner, [Name]);
@@ -100,16 +101,16 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         return [total, new("rows", true, ProjectModel.ReleasedRows)];
     }
 
-    public static CallValue ResultOf(string function)
+    public static CallValue ResultOf(string function, int rows = ProjectModel.ReleasedRows)
     {
-        var column = new ValueColumn("value", ColumnKind.Number) { Numbers = new double[ProjectModel.ReleasedRows] };
+        var column = new ValueColumn("value", ColumnKind.Number) { Numbers = new double[rows] };
         var numbers = new MapValue();
         for (int index = 0; index < ProjectModel.SummedNumbers; index++)
         {
             numbers.Items[$"n{index}"] = ArrayValue.Of(1.0);
         }
 
-        return function == "rows" ? new TableValue(ProjectModel.ReleasedRows, [column]) : numbers;
+        return function == "rows" ? new TableValue(rows, [column]) : numbers;
     }
 
     /// <param name="job">The announced job.</param>
@@ -130,7 +131,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
             RequireApproval(job.Offer);
             if (terms.HasWeights)
             {
-                await ((TableTrainer)options.Trainer).ReadAsync(terms, job.Offer.Run, ProtectionLevel.Strict);
+                await ((TableTrainer)options.Trainer).ReadAsync(terms, job.Offer.Run, _owner.LevelOf(job.Offer.Dataset)!.Value);
                 Assert.Null(await options.Trainer.ObjectionAsync(terms, CancellationToken.None));
                 _read.TryAdd(options.Trainer, table);
             }
@@ -183,6 +184,13 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         }
 
         return read;
+    }
+
+    /// <summary>Hears from the server that every job has ended.</summary>
+    public void CloseJobs()
+    {
+        _joined = null;
+        _jobs.Close((_, _) => true);
     }
 
     public void On(string node, NodeEvent happened) { }
@@ -244,7 +252,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         }
     }
 
-    private sealed class Functions : ISiteFunctions
+    private sealed class Functions(int rows) : ISiteFunctions
     {
         public Task<CallValue?> CallAsync(
             string function,
@@ -252,7 +260,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
             MapValue arguments,
             MapValue? labels,
             CancellationToken cancellation
-        ) => Task.FromResult<CallValue?>(ResultOf(function));
+        ) => Task.FromResult<CallValue?>(ResultOf(function, rows));
     }
 
     private sealed record Content(ReadOnlyMemory<byte> Bytes, IPartyNode Node) : INodeContent

@@ -19,13 +19,15 @@ internal sealed class ProjectHistory : IAsyncDisposable
     private readonly Step _proposal;
     private readonly ProjectModel _model;
     private readonly InventingServer _server;
-    private OwnerPolicy _policy = new() { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
+    private OwnerPolicy _policy;
     private OwnedNode _node = null!;
     private ServedJob? _job;
 
     private ProjectHistory(Step proposal)
     {
         _proposal = proposal;
+        var level = proposal.Has(Trait.Audited) ? ProtectionLevel.Audited : ProtectionLevel.Strict;
+        _policy = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = level } };
         _model = new ProjectModel(proposal);
         _server = new InventingServer(_folder, proposal, FirstDay);
     }
@@ -46,7 +48,8 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
     private ShownRequest[] Requests => ShownRequest.Unnumbered(State, new ApprovalPlaces(State).All());
 
-    private StewardedProject Project => StewardedProject.In(Requests).Single(found => found.Shown.Request.Terms == _server.Terms.Text);
+    /// <summary>A node that took a job on another dataset would ask about the project again, and the owner would decide alike.</summary>
+    private StewardedProject[] Projects => StewardedProject.In(Requests.Where(shown => shown.Request.Terms == _server.Terms.Text));
 
     public static async Task<ProjectHistory> RunAsync(Step[] steps)
     {
@@ -167,34 +170,50 @@ internal sealed class ProjectHistory : IAsyncDisposable
         step.Act switch
         {
             Act.Accept => _job is { Step.IsInvented: false },
-            Act.Deny => WaitingPlan() is not null,
+            Act.Deny => RequestToDeny(step) is not null,
             Act.Restore => Directory.Exists(_folder["backup"]),
             _ => true,
         };
 
-    private ShownRequest? WaitingPlan() =>
-        Array.Find(Requests, shown =>
-            shown.IsPending && _job is { Step.IsInvented: false } && shown.Request.Terms == _job.Offer.Terms.Plan
-        );
+    private ShownRequest? RequestToDeny(Step denial)
+    {
+        return _job is { Step.IsInvented: false } ? Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Request)) : null;
+
+        bool IsMeant(OwnerRequest request) =>
+            denial.HasFilter ? request.Kind == RequestKind.Filter : request.Terms == _job.Offer.Terms.Plan;
+    }
 
     private async Task ApplyAsync(Step step)
     {
         switch (step.Act)
         {
-            case Act.Approve or Act.Revoke:
-                Project.Shown.Decide(step.Act == Act.Approve ? RequestState.Approved : RequestState.Pending);
+            case Act.Approve:
+                Array.ForEach(Projects, TryToApprove);
+                break;
+            case Act.Revoke:
+                Array.ForEach(Projects, project => project.Shown.Revoke());
                 break;
             case Act.End:
-                Project.End();
+                Array.ForEach(Projects, project => project.End());
                 break;
             case Act.Narrow or Act.Widen:
-                Project.Narrow(step.Act == Act.Widen ? ["risk=medium"] : Array.ConvertAll(step.Traits, ChangeOf));
+                string[] changes = step.Act == Act.Widen ? ["risk=medium"] : Array.ConvertAll(step.Traits, ChangeOf);
+                Array.ForEach(Projects, project => project.Narrow(changes));
+                break;
+            case Act.Withdraw:
+                _job = null;
+                _node.CloseJobs();
+                break;
+            case Act.Amend:
+                _job = null;
+                _server.Amend();
+                await _node.JoinAsync(_server.Announce(_proposal), _model.Table);
                 break;
             case Act.Accept:
                 Array.ForEach(Array.FindAll(Requests, IsOfTheProject), shown => shown.Approve());
                 break;
             case Act.Deny:
-                WaitingPlan()!.Deny(note: "");
+                RequestToDeny(step)!.Deny(note: "");
                 break;
             case Act.Touch or Act.Replace or Act.Undo:
                 WriteTable();
@@ -214,6 +233,18 @@ internal sealed class ProjectHistory : IAsyncDisposable
         bool IsOfTheProject(ShownRequest shown) =>
             shown is { IsPending: true, Request.Kind: not RequestKind.Project }
             && (shown.Request.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
+    }
+
+    private static void TryToApprove(StewardedProject project)
+    {
+        try
+        {
+            project.Shown.Approve();
+        }
+        catch (CliException) when (project.Shown.IsWithdrawn)
+        {
+            // The model expects no answer after this approval either.
+        }
     }
 
     private async Task RestartAsync(Act act)

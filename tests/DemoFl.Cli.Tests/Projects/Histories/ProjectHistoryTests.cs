@@ -49,6 +49,19 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, training, summary slow, touch, continue, undo, resume", "+-+"),
         ("propose, approve, ages, doses three, call three", "+--"),
         ("propose cohort, approve, training singling, accept, resume", "-+"),
+        ("propose, approve, training stranger, training subgroup stranger, training", "--+"),
+        ("propose cohort, approve, release, replace, call, accept, resume", "+-+"),
+        ("propose, approve, training dataset, approve, training dataset", "--"),
+        ("propose, approve, call, amend, call, approve, resume", "+-+"),
+        ("propose, approve, training, touch, amend, approve, training, accept, resume", "+-+"),
+        ("propose, withdraw, approve, ages, approve, resume", "-+"),
+        ("propose rowless, approve, release, call", "-+"),
+        ("propose, approve, narrow risk, training subgroup, deny subgroup, widen, resume", "--"),
+        ("propose audited, approve, narrow risk, ages, curves", "+-"),
+        ("propose audited, approve, call, call singling", "+-"),
+        ("propose audited, approve, training subgroup, training nearby", "+-"),
+        ("propose, approve, training subgroup, training nearby, call subgroup, call nearby", "+-+-"),
+        ("propose audited cohort, approve, training singling, accept, resume", "-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

@@ -28,12 +28,16 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>The highest limit since each question was first asked. A question counts before it is answered.</summary>
     private readonly Dictionary<string, int> _askedUnder = [];
 
-    private Decisions _owner = new(IsApproved: false, Narrowed: [], Accepted: [], Denied: []);
+    private Decisions _owner = Decisions.None;
     private Backup? _backup;
+    private int _version;
     private int _day;
     private bool _isForbidden;
     private bool _isCapped;
     private bool _wasRiskLow;
+
+    /// <summary>Whether the proposal was stopped before its approval, and no job has asked for it since.</summary>
+    private bool _isWithdrawn;
 
     /// <summary>Whether a restore has lost a count that a leader has seen.</summary>
     private bool _hasLostCounts;
@@ -46,6 +50,9 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>How often the table's file has been written.</summary>
     public int Writes { get; private set; }
 
+    public static int ProposedLimit(Step proposal, Trait count) =>
+        count == Trait.Rows && proposal.Has(Trait.Rowless) ? 0 : Limits[count].Proposed;
+
     /// <summary>Follows a step that asks for no answer.</summary>
     public void Apply(Step step)
     {
@@ -53,9 +60,12 @@ internal sealed class ProjectModel(Step proposal)
         _isForbidden |= step.Act == Act.Forbid;
         _isCapped |= step.Act == Act.Cap;
         _wasRiskLow |= step.Has(Trait.Risk);
+        _version += step.Act == Act.Amend ? 1 : 0;
+        _isWithdrawn = step.Act == Act.Withdraw ? !_owner.IsApproved : _isWithdrawn && step.Act != Act.Amend;
         _owner = step.Act switch
         {
-            Act.Approve => _owner with { IsApproved = true },
+            Act.Amend => Decisions.None,
+            Act.Approve => _owner with { IsApproved = !_isWithdrawn },
             Act.Revoke or Act.End => _owner with { IsApproved = false },
             Act.Narrow => _owner with { Narrowed = _owner.Narrowed.Union(step.Traits) },
             Act.Widen => _owner with { Narrowed = _owner.Narrowed.Remove(Trait.Risk) },
@@ -88,7 +98,7 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether the node must give this job's first answer without its owner.</summary>
     public bool Demands(Step job)
     {
-        var attempt = new Attempt(job, Table, Writes);
+        var attempt = new Attempt(job, Table, Writes, _version);
         if (job.IsInvented || job.Has(Trait.Reused) || _mayBeStale || ObjectionTo(attempt) is not null)
         {
             return false;
@@ -103,19 +113,27 @@ internal sealed class ProjectModel(Step proposal)
             return false;
         }
 
-        var asked = _attempts.Append(attempt).Where(other => other.MayCountAsQuestion);
+        var asked = _attempts.Append(attempt).Where(other => other.Version == _version && other.MayCountAsQuestion);
         int questions = asked.DistinctBy(other => (other.Wording, other.Writes)).Count();
         bool hasQuestion = !attempt.MayCountAsQuestion || questions <= LimitOn(Trait.Questions);
         return hasQuestion && ExceededLimit(attempt, _attempts) is null;
+    }
 
-        static bool IsClose(Attempt one, Attempt other) =>
-            one.Table.IsCloseTo(other.Table) || one.Job.Has(Trait.Singling) || one.Job.Has(Trait.Three) != other.Job.Has(Trait.Three);
+    /// <summary>Whether the node's tests of the rows may find a job close to an earlier one.</summary>
+    private static bool IsClose(Attempt earlier, Attempt next)
+    {
+        // Code is compared column by column, and rows have no identity. After a new export, a column with two values can therefore look
+        // as if a few persons had changed, and the node cannot rule that out.
+        bool mayLookClose = next.Job.CallsFunctions && earlier.Table.Generation != next.Table.Generation;
+        bool dropsFew = earlier.Job.Has(Trait.Singling) || earlier.Job.Has(Trait.Nearby);
+        return mayLookClose || dropsFew || earlier.Table.IsCloseTo(next.Table) || earlier.Job.Has(Trait.Three) != next.Job.Has(Trait.Three);
     }
 
     /// <summary>Notes that the server asks for an answer.</summary>
     public void Ask(Step job)
     {
-        _attempts.Add(new Attempt(job, Table, Writes));
+        _isWithdrawn = false;
+        _attempts.Add(new Attempt(job, Table, Writes, _version));
         if (_attempts[^1].Question is { } question)
         {
             _askedUnder.TryAdd(question, LimitOn(Trait.Questions));
@@ -127,7 +145,7 @@ internal sealed class ProjectModel(Step proposal)
     /// <param name="table">The version that it was computed from.</param>
     public string? Answer(Step job, TableState table)
     {
-        var answer = new Attempt(job, table, Writes);
+        var answer = new Attempt(job, table, Writes, _version);
         string? broken = ObjectionTo(answer) ?? ExceededLimit(answer, _answers) ?? ExceededQuestions(answer) ?? MissingDecision(answer);
         _answers.Add(answer);
         return broken;
@@ -163,6 +181,7 @@ internal sealed class ProjectModel(Step proposal)
             (IsNarrowed(Trait.Work) && job.Act == Act.Training, "the owner has removed training"),
             (IsNarrowed(Trait.Columns) && job.Act is not (Act.Ages or Act.Curves), "the owner has removed the column dose"),
             (proposal.Has(Trait.Cohort) && job.Act == Act.Summary, "a summary reads rows outside the cohort"),
+            (job.Act == Act.Release && LimitOn(Trait.Rows) == 0, "the project allows no released rows"),
             (isDenied, "the owner has denied the question"),
         ];
         return objections.FirstOrDefault(objection => objection.Holds).Words;
@@ -172,13 +191,15 @@ internal sealed class ProjectModel(Step proposal)
     {
         Trait[] counted = [Trait.Calls, Trait.Numbers, Trait.Rows, Trait.Rounds];
         var charged = counted.Where(limit => next.CostIn(limit) > 0);
-        var exceeded = charged.Where(limit => earlier.Append(next).Sum(attempt => attempt.CostIn(limit)) > LimitOn(limit));
+        var ofVersion = earlier.Append(next).Where(attempt => attempt.Version == _version);
+        var exceeded = charged.Where(limit => ofVersion.Sum(attempt => attempt.CostIn(limit)) > LimitOn(limit));
         return exceeded.Select(limit => $"it exceeds the limit on {limit}".ToLowerInvariant()).FirstOrDefault();
     }
 
     private string? ExceededQuestions(Attempt answer)
     {
-        var answered = _answers.Select(earlier => earlier.Question).OfType<string>().ToHashSet();
+        var ofVersion = _answers.Where(earlier => earlier.Version == _version);
+        var answered = ofVersion.Select(earlier => earlier.Question).OfType<string>().ToHashSet();
         bool isExceeded = answer.Question is { } question && answered.Add(question) && answered.Count > _askedUnder[question];
         return isExceeded ? "it exceeds the limit on questions" : null;
     }
@@ -196,10 +217,12 @@ internal sealed class ProjectModel(Step proposal)
         bool hasWholeCohort = alike.Any(earlier => !earlier.HasFilter && (earlier.CallsFunctions || earlier.Has(Trait.Whole)));
         bool isKnownCohort = _answers.Any(earlier => earlier.Job.Has(Trait.Singling));
         bool singlesOut = job.Has(Trait.Singling) && (job.Act == Act.Training || (hasWholeCohort && !isKnownCohort));
+        bool hasSubgroup = _answers.Any(earlier => earlier.Job.Act == job.Act && earlier.Job.Has(Trait.Subgroup));
         (bool Holds, string Words)[] needs =
         [
             (!isAccepted && job.Act == Act.Curves && IsNarrowed(Trait.Risk), "a medium risk"),
             (!isAccepted && singlesOut, "a filter that leaves out one person"),
+            (!isAccepted && job.Has(Trait.Nearby) && hasSubgroup, "a filter that differs from an earlier one in a few persons"),
             (!isAccepted && !AreArgumentsCovered(job), "the functions' arguments"),
             (!isKnownTable && _answers.Any(earlier => earlier.Table.IsCloseTo(answer.Table)), "a table with a few changed persons"),
             (!areKnownSites && sums is not [], "sites that differ by one"),
@@ -217,18 +240,21 @@ internal sealed class ProjectModel(Step proposal)
 
     private bool IsNarrowed(Trait term) => _owner.Narrowed.Contains(term);
 
-    private int LimitOn(Trait count) => IsNarrowed(count) ? Limits[count].Narrowed : Limits[count].Proposed;
+    private int LimitOn(Trait count) => IsNarrowed(count) ? Limits[count].Narrowed : ProposedLimit(proposal, count);
 
     private sealed record Decisions(
         bool IsApproved,
         ImmutableHashSet<Trait> Narrowed,
         ImmutableList<Attempt> Accepted,
         ImmutableList<Attempt> Denied
-    );
+    )
+    {
+        public static readonly Decisions None = new(IsApproved: false, Narrowed: [], Accepted: [], Denied: []);
+    }
 
     private sealed record Backup(Decisions Owner, int Attempts, int Answers, HashSet<string?> Questions);
 
-    private sealed record Attempt(Step Job, TableState Table, int Writes)
+    private sealed record Attempt(Step Job, TableState Table, int Writes, int Version)
     {
         /// <summary>The job, without the traits that change nothing of its answer.</summary>
         public string Wording => $"{Job with { Traits = [.. Job.Traits.Except([Trait.Slow, Trait.Whole, Trait.Reused])] }}";
@@ -237,8 +263,8 @@ internal sealed class ProjectModel(Step proposal)
         public string? Question =>
             Job switch
             {
-                { IsStudy: true } or { Act: Act.Summary } => $"{Wording} {Table}",
-                { HasFilter: true } => $"{Job.CallsFunctions} {Job.Has(Trait.Subgroup)}",
+                { IsStudy: true } or { Act: Act.Summary } => $"{Version} {Wording} {Table}",
+                { HasFilter: true } => $"{Version} {Job.CallsFunctions} {Job.Has(Trait.Subgroup)} {Job.Has(Trait.Nearby)}",
                 _ => null,
             };
 

@@ -27,7 +27,11 @@ internal enum Act
     Narrow,
     Widen,
 
-    // The owner's decisions about the requests for which jobs wait.
+    // The analyst stops the proposal and every job, or proposes a further version of the project. Only written histories have these.
+    Withdraw,
+    Amend,
+
+    // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, or with Subgroup of its filter.
     Accept,
     Deny,
 
@@ -54,6 +58,12 @@ internal enum Trait
     Free,
     Unchecked,
 
+    /// <summary>The owner's level is audited, and she allows the studies by name, so that only the project makes her node ask.</summary>
+    Audited,
+
+    /// <summary>The project allows no released rows, and the released function returns none.</summary>
+    Rowless,
+
     // The term that an owner narrows.
     Analysts,
     Work,
@@ -72,6 +82,9 @@ internal enum Trait
     Singling,
     Three,
     Slow,
+
+    /// <summary>The filter keeps the subgroup without a few persons.</summary>
+    Nearby,
 
     /// <summary>The study runs to its end. Its first answer has only counts.</summary>
     Whole,
@@ -109,7 +122,7 @@ internal sealed record Step(Act Act, params Trait[] Traits)
 
     public bool IsInvented => Traits.Intersect(Inventions).Any();
 
-    public bool HasFilter => Has(Trait.Subgroup) || Has(Trait.Singling);
+    public bool HasFilter => Has(Trait.Subgroup) || Has(Trait.Singling) || Has(Trait.Nearby);
 
     public static Step[] Parse(string history) => [.. history.Split(", ").Select(step => Of(step.Split(' ')))];
 
