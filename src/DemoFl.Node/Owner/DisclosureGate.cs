@@ -165,7 +165,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         var declared = Declarations.Of(order);
         var resolved = _rules with { Policy = LeaderNames.Resolve(_rules.Policy, Trust) };
         return NotAllowed(declared)
-            ?? (ObjectionToParties?.Invoke(order) is { } ofProject ? new PartyRefusal(ofProject, ofProject) : null)
+            ?? OutsideProject(order)
             ?? resolved.OfRound(order, leaders, Self, Dataset)
             ?? (declared.SumsStaySecret ? OutsideLeaders(order, leaders) : null);
     }
@@ -246,6 +246,9 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         (Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry =>
             entry.IsSpare && order.Participants.Contains(new NodeId(Hash256.Of(entry.PublicKey.Span)))
         );
+
+    private PartyRefusal? OutsideProject(RoundOrder order) =>
+        ObjectionToParties?.Invoke(order) is { } reason ? new PartyRefusal(reason, reason) : null;
 
     private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
 

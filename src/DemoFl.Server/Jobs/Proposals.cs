@@ -56,7 +56,9 @@ internal static class Proposals
         string failure = job.State == JobState.Failed ? job.Reason : "";
         foreach (string site in terms.Sites)
         {
-            string? refusal = reasons[site].FirstOrDefault() ?? exclusionOf(site) ?? (paused.Contains(site) ? NodeReports.PausedReason : null);
+            string? refusal = reasons[site].FirstOrDefault()
+                ?? exclusionOf(site)
+                ?? (paused.Contains(site) ? NodeReports.PausedReason : null);
             entry.Sites.Add(
                 new ProjectSite
                 {

@@ -37,7 +37,7 @@ internal sealed class InventingServer
             "purpose=A trial",
             $"sites={string.Join(',', OwnedNode.Sites)}",
             "min-sites=3",
-            $"schema={WriteSchema(Age, Dose)}",
+            $"schema={SchemaOf(proposal)}",
             $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
             $"ends={today.AddDays(ProjectModel.LastDay):O}",
             "work=studies,training,functions",
@@ -130,6 +130,8 @@ internal sealed class InventingServer
         keys.AddRange(step.Act == Act.Propose ? [] : [$"schema={SchemaOf(step)}"]);
         keys.AddRange(step.Has(Trait.Level) ? ["level=strict"] : []);
         keys.AddRange(step.Has(Trait.Shadow) ? ["derive=age = days + 40", $"where={Cohort}"] : []);
+        keys.AddRange(step.CallsFunctions && _proposal.Has(Trait.Texts) ? ["text-columns=secret"] : []);
+        keys.AddRange(step.CallsFunctions && _proposal.Has(Trait.Derived) ? ["derive=old = age > 60"] : []);
         if (step.HasFilter && !step.Has(Trait.Shadow))
         {
             keys.Add($"where={FilterOf(step)}");
@@ -144,6 +146,7 @@ internal sealed class InventingServer
             _ when step.Has(Trait.Reading) => WriteSchema(Age, """{"name": "dose", "type": "number", "missingValues": ["-1"]}"""),
             _ when step.Has(Trait.Secret) => WriteSchema(Age, Dose, """{"name": "secret", "type": "number"}"""),
             _ when step.Has(Trait.Shadow) => WriteSchema(Dose),
+            _ when _proposal.Has(Trait.Texts) => WriteSchema(Age, Dose, """{"name": "secret", "type": "string"}"""),
             _ => WriteSchema(Age, Dose),
         };
 

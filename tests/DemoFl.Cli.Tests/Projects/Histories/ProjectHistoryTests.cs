@@ -62,6 +62,8 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose audited, approve, training subgroup, training nearby", "+-"),
         ("propose, approve, training subgroup, training nearby, call subgroup, call nearby", "+-+-"),
         ("propose audited cohort, approve, training singling, accept, resume", "-+"),
+        ("propose texts, approve, call, accept, resume", "-+"),
+        ("propose derived, approve, call, narrow arguments, call, accept, resume", "+-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

@@ -234,7 +234,8 @@ internal sealed class ProjectModel(Step proposal)
 
     private bool AreArgumentsCovered(Step job)
     {
-        bool needsOwner = proposal.Has(Trait.Unchecked) || (proposal.Has(Trait.Free) && IsNarrowed(Trait.Arguments));
+        bool isFree = proposal.Has(Trait.Free) || proposal.Has(Trait.Derived);
+        bool needsOwner = proposal.Has(Trait.Unchecked) || proposal.Has(Trait.Texts) || (isFree && IsNarrowed(Trait.Arguments));
         return !job.CallsFunctions || !needsOwner;
     }
 

@@ -64,6 +64,10 @@ internal enum Trait
     /// <summary>The project allows no released rows, and the released function returns none.</summary>
     Rowless,
 
+    // The project's functions get a column of free texts, or a derived column.
+    Texts,
+    Derived,
+
     // The term that an owner narrows.
     Analysts,
     Work,
