@@ -30,7 +30,7 @@ public sealed class MessageTextTests
         ("Authenticator.cs", "StartsWith(Scheme"),
         ("AdminToken.cs", "StartsWith(Scheme"),
         // The mark that a project's own command has stored with a denial.
-        ("StewardedProject.cs", "EndNote"),
+        ("OwnedProject.cs", "EndNote"),
         // The name of another program's option.
         ("CodeRuntimes.cs", "\"--size \""),
         // The contents of files, and the names of units and curves.

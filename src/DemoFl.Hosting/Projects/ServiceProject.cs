@@ -1,6 +1,5 @@
 using DemoFl.Privacy;
 using DemoFl.V1;
-using DemoFl.Wire;
 
 namespace DemoFl.Hosting.Projects;
 
@@ -47,7 +46,7 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
     public static string StateAt(ProjectSite site) =>
         site switch
         {
-            { Standing: null or { State: ProjectState.Approved }, Refusal: NodeReports.PausedReason } => "paused",
+            { Standing.State: ProjectState.Approved, Refusal: not "" } => "unavailable",
             { Standing.State: ProjectState.Expired } => "ended",
             { Standing: { } standing } => $"{standing.State}".ToLowerInvariant(),
             { Refusal: not "" } => "refused",

@@ -56,9 +56,9 @@ internal static class Proposals
         string failure = job.State == JobState.Failed ? job.Reason : "";
         foreach (string site in terms.Sites)
         {
-            string? refusal = reasons[site].FirstOrDefault()
-                ?? exclusionOf(site)
-                ?? (paused.Contains(site) ? NodeReports.PausedReason : null);
+            string? pause = paused.Contains(site) ? NodeReports.PausedReason : null;
+            bool hasApproved = standings.GetValueOrDefault(site)?.State == ProjectState.Approved;
+            string? refusal = (hasApproved ? pause : reasons[site].FirstOrDefault()) ?? exclusionOf(site);
             entry.Sites.Add(
                 new ProjectSite
                 {

@@ -65,8 +65,9 @@ class Project:
     def sites(self) -> Table:
         """Each ``site`` with its ``state`` as of now, the ``reason`` of a refusal, and the terms that its owner has ``narrowed``.
 
-        The state is ``approved``, ``pending``, ``denied``, ``ended``, ``paused``, ``refused`` by a policy, ``unasked`` or ``offline``. A
-        site that has approved also has the ``questions``, ``calls``, ``numbers``, ``released_rows`` and ``rounds`` that remain.
+        The state is ``approved``, ``pending``, ``denied``, ``ended``, ``refused`` by a policy, ``unasked``, ``offline``, or
+        ``unavailable`` if the site has approved but is paused. A site that has approved also has the ``questions``, ``calls``, ``numbers``,
+        ``released_rows`` and ``rounds`` that remain.
         """
         rows = []
         for site in self.info()["standing"]:

@@ -55,7 +55,7 @@ projects <- function(service) {
     data.frame(
       number = as.integer(texts("number")), name = texts("name"), author = texts("author"), ends = as.Date(texts("ends")),
       sites = vapply(listed, function(project) nrow(project$sites), 0L),
-      approved = vapply(listed, function(project) sum(project$sites$state == "approved"), 0L),
+      approved = vapply(listed, function(project) sum(project$sites$state %in% c("approved", "unavailable")), 0L),
       purpose = texts("purpose")
     )
   })

@@ -26,13 +26,14 @@ public sealed class ProjectStandingTests
     [Fact]
     public async Task Site_PausedAndResumed_ShowsThatToTheAnalyst()
     {
+        const string Paused = "unavailable: its owner has paused the node";
         await using var service = await ProjectService.StartAsync();
         await service.ApproveAsync();
         await service.EndOfAsync(1);
         var controls = new NodeControls(service.Folder["north"], "north");
 
         controls.Pause();
-        await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "paused");
+        await service.UntilStandingAsync("north", standing => $"{standing["state"]}: {standing["reason"]}" == Paused);
         controls.Resume();
         await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "approved");
     }

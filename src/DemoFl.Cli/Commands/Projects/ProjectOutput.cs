@@ -69,7 +69,7 @@ internal static class ProjectOutput
         {
             var scope = ServiceProject.ScopeAt(site);
             string remaining = scope is null ? "" : ProjectWords.Counts(scope.Limits, scope);
-            string remarks = scope is null ? site.Refusal : string.Join("; ", NarrowingOf(terms, scope));
+            string remarks = scope is null || site.Refusal is not "" ? site.Refusal : string.Join("; ", NarrowingOf(terms, scope));
             table.Add(site.Name, ServiceProject.StateAt(site), remaining, remarks);
         }
 
