@@ -106,7 +106,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     /// <param name="run">The run.</param>
     /// <param name="task">A task with a filter.</param>
     /// <param name="rows">The rows that it keeps.</param>
-    /// <param name="level">The owner's level. Audited flags a filter within m rows of an earlier one; strict and a project refuse it.</param>
+    /// <param name="level">The owner's level. A filter within m rows of an earlier one passes only at audited, outside a project.</param>
     /// <exception cref="NoAnswerException">The disclosure log refuses the filter.</exception>
     public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
     {
