@@ -46,6 +46,8 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
     public static string StateAt(ProjectSite site) =>
         site switch
         {
+            { Standing.State: ProjectState.Approved, Refusal: not "" } => "unavailable",
+            { Standing.State: ProjectState.Expired } => "ended",
             { Standing: { } standing } => $"{standing.State}".ToLowerInvariant(),
             { Refusal: not "" } => "refused",
             { Online: true } => "unasked",

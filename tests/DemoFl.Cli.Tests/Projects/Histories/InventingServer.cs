@@ -37,18 +37,20 @@ internal sealed class InventingServer
             "purpose=A trial",
             $"sites={string.Join(',', OwnedNode.Sites)}",
             "min-sites=3",
-            $"schema={WriteSchema(Age, Dose)}",
+            $"schema={SchemaOf(proposal)}",
             $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
             $"ends={today.AddDays(ProjectModel.LastDay):O}",
             "work=studies,training,functions",
-            .. ProjectModel.Limits.Select(limit => $"{KeyOf(limit.Key)}={limit.Value.Proposed}"),
+            .. ProjectModel.Limits.Keys.Select(limit => $"{KeyOf(limit)}={ProjectModel.ProposedLimit(proposal, limit)}"),
         ];
         Terms = ProjectFile.Read(path: null, keys, Analyst, today);
     }
 
-    public ProjectTerms Terms { get; }
+    public ProjectTerms Terms { get; private set; }
 
     public static string KeyOf(Trait limit) => limit == Trait.Rows ? "max-released-rows" : $"max-{limit}".ToLowerInvariant();
+
+    public void Amend() => Terms = Terms with { Purpose = $"{Terms.Purpose}, amended" };
 
     /// <summary>The step without an invention that would change nothing of its job, or that its task cannot have.</summary>
     public Step Feasible(Step job)
@@ -101,6 +103,14 @@ internal sealed class InventingServer
         return step.Has(Trait.Outsider) ? [.. sites[..^1], OwnedNode.Outsider] : sites;
     }
 
+    private static string FilterOf(Step step) =>
+        step switch
+        {
+            _ when step.Has(Trait.Subgroup) => "arm == 'a'",
+            _ when step.Has(Trait.Nearby) => "arm == 'a' and age < 92",
+            _ => $"age != {OwnedNode.Oldest}",
+        };
+
     /// <summary>The keys of the job, with the defaults that <see cref="ProjectSubmission"/> would add.</summary>
     private List<string> KeysOf(Step step, string[] sites)
     {
@@ -120,9 +130,11 @@ internal sealed class InventingServer
         keys.AddRange(step.Act == Act.Propose ? [] : [$"schema={SchemaOf(step)}"]);
         keys.AddRange(step.Has(Trait.Level) ? ["level=strict"] : []);
         keys.AddRange(step.Has(Trait.Shadow) ? ["derive=age = days + 40", $"where={Cohort}"] : []);
+        keys.AddRange(step.CallsFunctions && _proposal.Has(Trait.Texts) ? ["text-columns=secret"] : []);
+        keys.AddRange(step.CallsFunctions && _proposal.Has(Trait.Derived) ? ["derive=old = age > 60"] : []);
         if (step.HasFilter && !step.Has(Trait.Shadow))
         {
-            keys.Add(step.Has(Trait.Subgroup) ? "where=arm == 'a'" : $"where=age != {OwnedNode.Oldest}");
+            keys.Add($"where={FilterOf(step)}");
         }
 
         return keys;
@@ -134,6 +146,7 @@ internal sealed class InventingServer
             _ when step.Has(Trait.Reading) => WriteSchema(Age, """{"name": "dose", "type": "number", "missingValues": ["-1"]}"""),
             _ when step.Has(Trait.Secret) => WriteSchema(Age, Dose, """{"name": "secret", "type": "number"}"""),
             _ when step.Has(Trait.Shadow) => WriteSchema(Dose),
+            _ when _proposal.Has(Trait.Texts) => WriteSchema(Age, Dose, """{"name": "secret", "type": "string"}"""),
             _ => WriteSchema(Age, Dose),
         };
 
