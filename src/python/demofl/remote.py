@@ -136,7 +136,7 @@ class Service:
         rows = []
         for shown in self._ask("project", "list")[0]["projects"]:
             ends = datetime.date.fromisoformat(shown["ends"])
-            approved = sum(site["state"] == "approved" for site in shown["standing"])
+            approved = sum(site["state"] in ("approved", "unavailable") for site in shown["standing"])
             rows.append([shown["number"], shown["name"], shown["author"], ends, len(shown["sites"]), approved, shown["purpose"]])
         return _table(["number", "name", "author", "ends", "sites", "approved", "purpose"], rows)
 
