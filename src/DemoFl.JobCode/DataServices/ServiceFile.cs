@@ -4,7 +4,9 @@ using DemoFl.Tables;
 
 namespace DemoFl.JobCode;
 
-/// <summary>Reads an owner's description of a <see cref="DataService"/>. No message quotes a value, which may be a misplaced secret.</summary>
+/// <summary>
+/// Reads an owner's description of a <see cref="DataService"/>. No message quotes a value, which may be a misplaced secret.
+/// </summary>
 internal sealed class ServiceFile
 {
     private const int MaxPasswordBytes = 16 * 1024;

@@ -162,7 +162,9 @@ internal sealed class ServiceForwarder : IDisposable
         string Show(string file) => runtime.Show(Path.Combine(_folder, file), $"{Inside}/{file}");
     }
 
-    /// <summary>Answers once. The runtime has made its mounts by then, so the sockets need no path at which other code could find them.</summary>
+    /// <summary>
+    /// Answers once. The runtime has made its mounts by then, so the sockets need no path at which other code could find them.
+    /// </summary>
     private async Task SendPasswordAsync(Socket listener, string password)
     {
         using (listener)

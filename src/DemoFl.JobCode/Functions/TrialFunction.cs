@@ -13,7 +13,9 @@ internal static class TrialFunction
     /// <summary>Starts and calls it as a job would.</summary>
     /// <param name="settings">The runtime.</param>
     /// <param name="isR">Whether to try its R, and not its Python.</param>
-    /// <param name="data">The path that the function gets but does not read; null for a service, or a table of one synthetic number.</param>
+    /// <param name="data">
+    /// The path that the function gets but does not read; null for a service, or a table of one synthetic number.
+    /// </param>
     /// <param name="cancellation">Interrupts the trial.</param>
     /// <exception cref="CodeException">It fails.</exception>
     public static async Task RunAsync(CodeSettings settings, bool isR, string? data, CancellationToken cancellation)
