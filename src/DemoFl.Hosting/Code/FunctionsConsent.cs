@@ -28,7 +28,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
 
     public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = ReadNote, Workspace = job.Workspace };
 
-    public string[] Disclosures => _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(job.Offer)))?.Job!.Disclosures ?? [];
+    public string[] Disclosures => _jobs.Find(RequestOf(job.Offer))?.Job!.Disclosures ?? [];
 
     private CodeStore Store => new(host.Owner.State, job.DataPath!);
 
@@ -42,12 +42,12 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         var offer = job.Offer;
 
         // After a revocation the party still comes, because only its refusal of a round ends the job.
-        if (host.Rehearsal is not null || _joined == JobRequests.IdOf(offer))
+        if (host.Rehearsal is not null || _joined == IdOf(offer))
         {
             return;
         }
 
-        var stored = _jobs.Find(OwnerRequest.OfJob(JobRequests.Of(offer)))?.Job;
+        var stored = _jobs.Find(RequestOf(offer))?.Job;
         var request = stored ?? _review.RequestOf(offer);
         bool passes = stored is null && request.FitsProject && IsCoveredByProject();
         _passed = passes ? request.Id : null;
@@ -64,7 +64,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         NodeRefusedException[] holds = [.. new[] { ofCode, ofJob }.OfType<NodeRefusedException>()];
         if (holds is [])
         {
-            _joined = JobRequests.IdOf(offer);
+            _joined = IdOf(offer);
             return;
         }
 
@@ -103,6 +103,10 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         }
     }
 
+    private string IdOf(JobOffer offer) => JobRequests.IdOf(offer, job.Data.Service);
+
+    private OwnerRequest RequestOf(JobOffer offer) => OwnerRequest.OfJob(JobRequests.Of(offer, job.Data.Service));
+
     private bool IsApproved()
     {
         if (host.Controls?.HoldupOf(job.Offer.Run) is not null)
@@ -115,7 +119,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
             return true;
         }
 
-        string id = JobRequests.IdOf(job.Offer);
+        string id = IdOf(job.Offer);
         bool isJobApproved = _passed == id ? IsCoveredByProject() : _jobs.StateOf(id) == RequestState.Approved;
         return isJobApproved && consent.Projects.Allows(job.Offer) && (job.Code is null || Store.Approves(CodeApproval));
     }
@@ -138,7 +142,7 @@ internal sealed class FunctionsConsent(NodeHost host, JobConsent consent, Functi
         }
     }
 
-    private string ReadNote() => _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job.Offer)));
+    private string ReadNote() => _jobs.NoteOf(RequestOf(job.Offer));
 
     private void LogStart() => CodeAdmission.LogStart(host, job.Offer, job.Code!, job.DataPath!);
 }

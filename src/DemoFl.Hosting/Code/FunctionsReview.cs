@@ -32,7 +32,7 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
 
         // Another announcement of the job is compared with the table as it is then.
         _survey = null;
-        var request = JobRequests.Of(offer);
+        var request = JobRequests.Of(offer, job.Data.Service);
         string[] columns = job.Data.Handover?.ColumnNames ?? [];
         var finding = ArgumentReview.FindingOf(job);
         if (Request.Released is not [] && finding.Risk < OwnTables.Risk)

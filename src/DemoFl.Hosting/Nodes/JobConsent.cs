@@ -94,7 +94,7 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
         }
         else if (NeedsApproval(job))
         {
-            var request = Code.ServiceReview.AddTo(JobRequests.Of(job), host.Data.ServiceNamed(job.Dataset));
+            var request = Code.ServiceReview.AddTo(JobRequests.Of(job, ServiceOf(job)), ServiceOf(job));
             var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
             RequireJob(job, request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() });
         }
@@ -104,17 +104,15 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
     /// <exception cref="NoAnswerException">The approval is withdrawn.</exception>
     public void RequireStillApproved(JobOffer job, PartyDataset view)
     {
-        string id = JobRequests.IdOf(job);
-        if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && _jobs.StateOf(id) != RequestState.Approved)
+        if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && !IsApproved(job))
         {
-            string note = _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job)));
+            string note = _jobs.NoteOf(OwnerRequest.OfJob(JobRequests.Of(job, ServiceOf(job))));
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", note));
         }
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
-    public bool Allows(JobOffer job) =>
-        projects.Allows(job) && (!NeedsApproval(job) || _jobs.StateOf(JobRequests.IdOf(job)) == RequestState.Approved);
+    public bool Allows(JobOffer job) => projects.Allows(job) && (!NeedsApproval(job) || IsApproved(job));
 
     /// <summary>
     /// Deletes the requests about the jobs that have ended, given by run and number, and withdraws those about their plans and code.
@@ -157,11 +155,15 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
     public void RequireJob(JobOffer job, JobRequest request, string concerns = "") =>
         Storing(() => RequireApproved(job, new ApprovalPlace(name, _jobs), OwnerRequest.OfJob(request), isOutdated: () => false, concerns));
 
+    private DataService? ServiceOf(JobOffer job) => host.Data.ServiceNamed(job.Dataset);
+
+    private bool IsApproved(JobOffer job) => _jobs.StateOf(JobRequests.IdOf(job, ServiceOf(job))) == RequestState.Approved;
+
     private bool NeedsApproval(JobOffer job)
     {
         // A data service cannot be compared with its state at an earlier answer. Site functions have a request of their own.
         bool trainsWithCode = job.Terms.CodeSha256 is not "" && !job.Declaration.CallsFunctions();
-        if (trainsWithCode && host.Data.ServiceNamed(job.Dataset) is { } service && (service.AsksForEachJob || job.Project is ""))
+        if (trainsWithCode && ServiceOf(job) is { } service && (service.AsksForEachJob || job.Project is ""))
         {
             return true;
         }

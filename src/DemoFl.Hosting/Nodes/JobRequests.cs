@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -15,16 +16,18 @@ internal static class JobRequests
     private static readonly string[] ShownElsewhere = [TaskRegistry.Key, QueueKeys.Purpose, QueueKeys.Dataset, "processes"];
     private static readonly string[] AlwaysShown = ["parties", "layout", "k-min"];
 
-    public static string IdOf(JobOffer offer) => offer.Digest.ToString()[..IdLength];
+    /// <summary>An approval holds for one announcement, and on a data service for one address and account.</summary>
+    public static string IdOf(JobOffer offer, DataService? service = null) =>
+        service is null ? offer.Digest.ToString()[..IdLength] : OwnerRequest.IdOf($"{offer.Digest}\n{service.Id}");
 
-    public static JobRequest Of(JobOffer offer)
+    public static JobRequest Of(JobOffer offer, DataService? service = null)
     {
         var brief = offer.Brief;
         var texts = EnforcedSettings(offer);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
         const string Persons = "Up to all persons in the dataset, which is not read before you approve";
         var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
-        string id = IdOf(offer);
+        string id = IdOf(offer, service);
         string run = offer.Run.ToString();
         string[] settings = ShownSettings(texts);
         string[] reveals = [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")];

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace DemoFl.Privacy;
 
 /// <summary>A job as its owner sees it before approving.</summary>
-/// <param name="Id">The first 128 bits of the announcement's digest, in hex.</param>
+/// <param name="Id">The first 128 bits of the announcement's digest, in hex. It also covers a data service's account.</param>
 /// <param name="Run">The run id.</param>
 /// <param name="Job">The number in a service's queue; 0 elsewhere.</param>
 /// <param name="Name">The job's name, or empty.</param>

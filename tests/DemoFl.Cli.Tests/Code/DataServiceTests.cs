@@ -92,6 +92,49 @@ public sealed class DataServiceTests : CodeFolderTests
             CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings { Service = ServiceFile.Read(Write("service.yaml", text)) });
     }
 
+    [Theory]
+    [InlineData("functions")]
+    [InlineData("training")]
+    public async Task JobApproval_NodeRestartsWithAnotherAccount_Lapses(string work)
+    {
+        var functions = OfferOf(hasSchema: false);
+        var offer = work == "functions" ? functions : functions with { Terms = functions.Terms with { Subject = null, Plan = "" } };
+        var approvals = new ApprovalPlaces(Folder["state"]).OfJobs("north");
+        approvals.Decide(await AskAsync("reader"), RequestState.Approved);
+
+        var again = await AskAsync("reader");
+        var asAdmin = await AskAsync("admin");
+
+        Assert.Equal([RequestState.Approved, RequestState.Pending], [again.State, asAdmin.State]);
+        Assert.Contains(asAdmin.Job!.Reveals, line => line.Contains("as admin", StringComparison.Ordinal));
+
+        async Task<OwnerRequest> AskAsync(string user)
+        {
+            using var owner = new DataOwner(null, Folder["state"]);
+            var data = DataOf($"{Address}user: {user}", new CodeSettings { Python = "python3" });
+            var host = new NodeHost([], "north", owner, data, null!, null!);
+            await using var jobs = CodeAt(host);
+            Action join = work == "functions"
+                ? ((FunctionsJob)jobs.Open(offer, () => null)!).Consent.RequireToJoin
+                : () => ConsentAt(host, "north").Require(offer, TrainerDataset.View(minRows: 1, keepsBook: true), () => null);
+            if (Record.Exception(join) is UnreadTableException unread)
+            {
+                unread.Work!(CancellationToken.None);
+                Assert.IsType<NodeRefusedException>(Record.Exception(join));
+            }
+
+            return Assert.Single(approvals.All);
+        }
+    }
+
+    [Fact]
+    public void JobApproval_WithoutAService_KeepsTheIdThatRelease7HasStored()
+    {
+        var offer = OfferOf(hasSchema: false) with { Digest = Hash256.Of("abc"u8) };
+
+        Assert.Equal("ba7816bf8f01cfea414140de5dae2223", JobRequests.Of(offer).Id);
+    }
+
     [Fact]
     public void Redact_PasswordInAUrl_IsReplacedToo()
     {
