@@ -21,6 +21,7 @@ import runtime_sites
 from databases import EXAMPLE, PROGRAMS, TLS_NAME, certify, example_module, mariadb
 
 import demofl
+from demofl._command.program import command
 from harness.service import SITES, Service, finish
 from harness.waiting import JOB_SECONDS, wait_for
 
@@ -165,7 +166,9 @@ def files_in(*folders):
 
 
 @pytest.mark.parametrize("options", [[], ["--service"]], ids=["rehearsed", "service"])
-def test_the_cohort_study_equals_glm_on_the_pooled_rows(options):
+def test_the_cohort_study_equals_glm_on_the_pooled_rows(options, monkeypatch):
+    if command()[0] == "dotnet":
+        monkeypatch.setenv("DEMOFL", command()[-1])
     shutil.copytree(EXAMPLE, "example", ignore=shutil.ignore_patterns("results"))
     ended = subprocess.run(["example/run", *options], capture_output=True, text=True)
     assert ended.returncode == 0, ended.stdout + ended.stderr
