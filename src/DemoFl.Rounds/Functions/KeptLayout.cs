@@ -123,11 +123,18 @@ internal sealed class KeptLayout : ResultLayout
             return Recoded(expected, found);
         }
 
-        bool isNumeric = expected.Kind != ColumnKind.Category && found.Kind is ColumnKind.Number or ColumnKind.Boolean;
-        bool isBinary = Array.TrueForAll(found.Numbers, value => value is 0 or 1 or double.NaN);
-        if (!isNumeric || (expected.Kind == ColumnKind.Boolean && !isBinary))
+        // Numbers never pass for booleans, or such a layout would tell whether all of a site's values are 0 or 1.
+        bool isBoolean = found.Kind == ColumnKind.Boolean && Array.TrueForAll(found.Numbers, value => value is 0 or 1 or double.NaN);
+        bool fits = expected.Kind switch
         {
-            throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has another type than expected");
+            ColumnKind.Boolean => isBoolean,
+            ColumnKind.Number => isBoolean || found.Kind == ColumnKind.Number,
+            _ => false,
+        };
+        if (!fits)
+        {
+            string kinds = $"the type {found.Kind}, and {expected.Kind} is expected".ToLowerInvariant();
+            throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has {kinds}");
         }
 
         return Array.Exists(found.Numbers, double.IsInfinity)

@@ -34,6 +34,17 @@ public sealed class KeptLayoutTests
     }
 
     [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void ColumnsOf_NumbersDeclaredAsBooleans_IsAFaultWhateverTheyAre(double value)
+    {
+        var layout = new KeptLayout(new TableValue(0, [new("z", ColumnKind.Boolean)]));
+        var result = new TableValue(2, [new("z", ColumnKind.Number) { Numbers = [0, value] }]);
+
+        Assert.Equal(CallFault.Layout, Assert.Throws<CallFaultException>(() => layout.ColumnsOf(result, rows: 2)).Fault);
+    }
+
+    [Theory]
     [InlineData("f(x)", false, "cannot name a kept column")]
     [InlineData("note", true, "cannot be kept")]
     public void Layout_OfAnUnfitColumn_IsRefused(string name, bool isText, string words)

@@ -88,7 +88,15 @@ def kept_table(result: Any) -> Table:
     """Has the rows in the order of the function's table. A column with an index is put back into that order, as pandas would."""
     if not is_pandas(result, "DataFrame") and not isinstance(result, Mapping):
         raise Unsendable(f"A kept function returns a DataFrame or a dict of columns, not a {type(result).__name__}.")
-    return _table_of([_argument_column(name, _in_row_order(name, cells)) for name, cells in result.items()])
+    return _table_of([_kept_column(name, _in_row_order(name, cells)) for name, cells in result.items()])
+
+
+def _kept_column(name: Any, cells: Any) -> Column:
+    """A missing value turns booleans into objects, and the column's kind must not depend on that."""
+    is_missing = cells.isna()
+    if cells.dtype == object and cells[~is_missing].infer_objects().dtype == bool:
+        return Column(_name_of(name), Kind.BOOLEAN, cells.mask(is_missing, np.nan).to_numpy("<f8"))
+    return _argument_column(name, cells)
 
 
 def _in_row_order(name: Any, cells: Any) -> Any:
