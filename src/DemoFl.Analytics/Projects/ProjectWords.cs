@@ -177,7 +177,7 @@ internal static class ProjectWords
 
         if (scope.Work.Contains(ProjectWork.Functions) && scope.Limits.ReleasedRows > 0)
         {
-            yield return $"Released functions, whose tables leave your site unmasked: {scope.Limits.ReleasedRows:N0} rows in all.";
+            yield return $"Released functions, whose tables leave your site unmasked: {Prose.Count(scope.Limits.ReleasedRows, "row")} in all.";
         }
     }
 

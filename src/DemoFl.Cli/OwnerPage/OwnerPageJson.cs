@@ -125,7 +125,7 @@ internal sealed record RequestView(
         {
             { Kind: RequestKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
             { Kind: RequestKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-            { Kind: RequestKind.Question or RequestKind.Filter } => [request.Title],
+            { Kind: RequestKind.Question or RequestKind.Filter or RequestKind.Workspace } => [request.Title],
             { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
             _ => [],
         };

@@ -64,11 +64,9 @@ internal sealed class FunctionsReview(NodeHost host, FunctionsOffer job)
             return $"{readers} get exact totals over all sites: {limits}";
         }
 
-        string tables = $"{RequestWords.List(Request.Released, words: 3)} (up to {Counted(Request.ReleasedRows, "row")} each)";
+        string tables = $"{RequestWords.List(Request.Released, words: 3)} (up to {Prose.Count(Request.ReleasedRows, "row")} each)";
         return $"Your own tables from {tables} leave unmasked, and sums may then reveal your part. {readers} get {limits}";
     }
-
-    private static string Counted(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count:N0} {noun}s";
 
     private IEnumerable<string> Details(JobOffer offer, Survey survey)
     {

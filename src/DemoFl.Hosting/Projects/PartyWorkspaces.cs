@@ -36,7 +36,7 @@ internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int
 
         var project = workspace.Project;
         var request = block.RequestIn(project) with { Author = offer.Brief.Author };
-        const string Concerns = ", whether the project's workspace may still be used";
+        const string Concerns = ", which has results of earlier data or of revoked code";
         consent.RequireApproved(offer, new ApprovalPlace(place, project.Place.Approvals), request, IsOutdated, Concerns);
         workspace.Accept(block);
 

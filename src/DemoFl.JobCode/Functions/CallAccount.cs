@@ -197,7 +197,7 @@ internal sealed class CallAccount
             ArrayValue { Elements.Length: 1 } single => single.TextAt(0) ?? "missing",
             ArrayValue { Dimensions: [<= 5] } few => $"[{string.Join(", ", Enumerable.Range(0, few.Elements.Length).Select(few.TextAt))}]",
             ArrayValue array => $"{string.Join(" x ", array.Dimensions)} values",
-            TableValue table => $"a table of {table.Rows} rows",
+            TableValue table => $"a table of {Prose.Count(table.Rows, "row")}",
             null => "none",
             _ => "a list",
         };

@@ -27,11 +27,13 @@ internal sealed record WorkspaceBlock(WorkspaceRecord Record, string? NewData, W
         string name = project.Terms.Name;
         string advice = $"If in doubt, empty it with `demofl node project {name} --empty-workspace`, or on your page.";
         var finding = new RequestFinding(Risk.High, string.Join(' ', causes), advice);
-        return new OwnerRequest(RequestKind.Question, $"question: workspace\nproject: {project.Id}\n", $"The workspace of {name}")
+        return new OwnerRequest(RequestKind.Workspace, $"project: {project.Id}\n", $"The workspace of {name}")
         {
             Version = OwnerRequest.IdOf($"{Record.Id}\n{Record.Acceptances}\n{NewData}\n{string.Join(' ', Revoked.Select(w => w.Code))}"),
+            Purpose = project.Terms.Purpose,
             Summary = new RequestSummary(finding, "Any person whom the project's code has read", Columns: [])
             {
+                Answers = "The workspace stays at your site. The project's terms limit the answers that rest on it.",
                 Also = "Approval lets the project's jobs use the workspace as it is. Nobody has reviewed its files.",
             },
         };

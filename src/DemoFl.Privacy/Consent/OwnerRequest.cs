@@ -27,6 +27,7 @@ internal static class RequestKind
     public const string Figures = "figures";
     public const string Person = "person";
     public const string Project = "project";
+    public const string Workspace = "workspace";
 }
 
 /// <summary>Something that happens only if an owner approves.</summary>
@@ -51,6 +52,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
             RequestKind.Sites => "a changed set of sites",
             RequestKind.Figures => "the release of your own figures",
             RequestKind.Person => "a person identifier column",
+            RequestKind.Workspace => "the further use of a workspace",
             _ => Job?.Title ?? $"a {Kind}",
         };
 

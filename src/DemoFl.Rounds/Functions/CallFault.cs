@@ -33,6 +33,11 @@ internal sealed record CallFault(string Code, string Text)
         "the result has NaN or an infinite number. Handle missing values and empty groups in the function"
     );
 
+    public static readonly CallFault Infinite = new(
+        "infinite",
+        "a kept column has an infinite number, as after a division by zero or a logarithm of zero. Return a missing value for such rows"
+    );
+
     public static readonly CallFault NotInteger = new(
         "not-integer",
         "the result has a fraction where integers are expected. Make that array a float in every case"
@@ -81,6 +86,7 @@ internal sealed record CallFault(string Code, string Text)
         BadResult,
         Layout,
         NotFinite,
+        Infinite,
         NotInteger,
         Overflow,
         TooManyRows,

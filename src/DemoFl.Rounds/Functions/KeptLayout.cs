@@ -65,8 +65,8 @@ internal sealed class KeptLayout : ResultLayout
 
         if (table.Rows != rows)
         {
-            string detail = $"the result has {table.Rows} rows, and the table has {rows}. Return one value for each row.";
-            throw new CallFaultException(CallFault.BadResult, detail);
+            string detail = $"the result has {Reporting.Prose.Count(table.Rows, "row")}, and the table has {rows:N0}";
+            throw new CallFaultException(CallFault.BadResult, $"{detail}. Return one value for each row.");
         }
 
         return Array.ConvertAll(Columns, column => column with { Numbers = ValuesOf(column, table.Columns[found.IndexOf(column.Name)]) });
@@ -137,8 +137,9 @@ internal sealed class KeptLayout : ResultLayout
             throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has {kinds}");
         }
 
-        return Array.Exists(found.Numbers, double.IsInfinity)
-            ? throw new CallFaultException(CallFault.NotFinite, $"'{expected.Name}' has an infinite number")
+        int infinite = found.Numbers.Count(double.IsInfinity);
+        return infinite > 0
+            ? throw new CallFaultException(CallFault.Infinite, $"'{expected.Name}' is infinite in {Reporting.Prose.Count(infinite, "row")}")
             : found.Numbers;
     }
 

@@ -15,5 +15,8 @@ internal static class Prose
         return all.Length > 1 ? $"{string.Join(", ", all[..^1])} and {all[^1]}" : string.Concat(all);
     }
 
+    /// <summary>A number with its noun, such as "1 row" or "1,200 rows".</summary>
+    public static string Count(long number, string noun) => number == 1 ? $"1 {noun}" : $"{number:N0} {noun}s";
+
     public static string Capitalised(string text) => text is "" ? "" : char.ToUpperInvariant(text[0]) + text[1..];
 }

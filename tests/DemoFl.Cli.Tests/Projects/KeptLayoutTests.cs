@@ -45,6 +45,18 @@ public sealed class KeptLayoutTests
     }
 
     [Theory]
+    [InlineData(1, "infinite", "'z' is infinite in 1 row")]
+    [InlineData(1200, "bad-result", "the result has 1 row, and the table has 1,200. Return one value for each row.")]
+    public void ColumnsOf_OneInfiniteValue_SaysWhatIsWrong(int rows, string fault, string detail)
+    {
+        var result = new TableValue(1, [new("z", ColumnKind.Number) { Numbers = [double.NegativeInfinity] }]);
+
+        var failure = Assert.Throws<CallFaultException>(() => new KeptLayout(result).ColumnsOf(result, rows));
+
+        Assert.Equal((fault, detail), (CallFault.Named(failure.Fault.Code).Code, failure.Detail));
+    }
+
+    [Theory]
     [InlineData("f(x)", false, "cannot name a kept column")]
     [InlineData("note", true, "cannot be kept")]
     public void Layout_OfAnUnfitColumn_IsRefused(string name, bool isText, string words)

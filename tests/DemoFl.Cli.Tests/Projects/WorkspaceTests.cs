@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Projects;
+using DemoFl.Cli.Commands;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;
@@ -102,6 +103,23 @@ public sealed class WorkspaceTests
     }
 
     [Fact]
+    public async Task Block_CodeThatWroteIsRevoked_AsksAboutTheWorkspaceUntilThatIsApproved()
+    {
+        await using var service = await ProjectService.StartAsync();
+        var workspace = await WorkspaceAtNorthAsync(service, work: "studies,functions");
+        workspace.Enter(new WorkspaceWriter(new string('a', 64), service.Folder["north.csv"]));
+
+        uint job = await service.SubmitAsync("task=table-one", "columns=later", $"schema={service.Folder["schema-2.json"]}");
+        await service.UntilWaitingAsync(job, "north (it waits for its owner's approval of the workspace, which has");
+
+        var shown = Assert.Single(service.Pending);
+        Assert.EndsWith("the further use of a workspace is pending", shown.Heading, StringComparison.Ordinal);
+        Assert.Contains(new RequestLine("Purpose", "\"A trial\""), RequestText.Of(shown.Request).Summary);
+        shown.Approve();
+        await service.ResultAsync(job);
+    }
+
+    [Fact]
     public async Task Current_RecordHasAnEarlierLogAndEnd_RefreshesThem()
     {
         await using var service = await ProjectService.StartAsync();
@@ -162,9 +180,9 @@ public sealed class WorkspaceTests
         new([], "north", owner, new DataSettings(new Dictionary<string, string> { [""] = table }, new(), 1), null!, null!);
 
     /// <summary>The workspace of an approved project that has kept columns.</summary>
-    private static async Task<Workspace> WorkspaceAtNorthAsync(ProjectService service)
+    private static async Task<Workspace> WorkspaceAtNorthAsync(ProjectService service, string work = "functions")
     {
-        await service.ApproveAsync("work=functions", "max-kept-columns=4", "max-workspace=1M");
+        await service.ApproveAsync($"work={work}", "max-kept-columns=4", "max-workspace=1M");
         await service.KeepAsync(shift: 1);
         var folder = WorkspaceFolder.AllIn(service.Folder["north"]).Single();
         var record = folder.Read()!;
