@@ -1,14 +1,20 @@
 """A server and a node for each site, as separate processes on this machine. Each owner approves the study's two requests."""
 import contextlib
 import json
+import os
 import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
 from typing import Dict, Mapping
 
 import demofl
-from demofl._command.program import command
+
+NAMED = os.environ.get("DEMOFL") or "demofl"
+PROGRAM = [NAMED] if os.path.isfile(NAMED) else shlex.split(NAMED)
+if len(PROGRAM) == 1 and NAMED.endswith(".dll"):
+    PROGRAM.insert(0, "dotnet")
 
 
 class Federation(contextlib.ExitStack):
@@ -30,9 +36,9 @@ class Federation(contextlib.ExitStack):
         """The first request is for the code, and the second for the job."""
         for number in ["1", "2"]:
             for name in self._nodes:
-                words = [*command(), "approve", number, f"--keys={name}"]
-                subprocess.run([*words, "--show", "--wait=5m"], cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
-                subprocess.run(words, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+                command = [*PROGRAM, "approve", number, f"--keys={name}"]
+                subprocess.run([*command, "--show", "--wait=5m"], cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+                subprocess.run(command, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
 
     def peak_megabytes(self, name: str) -> float:
         """The peak resident memory of a node, together with its sandbox and the code."""
@@ -40,8 +46,8 @@ class Federation(contextlib.ExitStack):
 
     def _start(self, *arguments: str) -> subprocess.Popen:
         """The process ends when the ``with`` block closes its input."""
-        words = [*command(), *arguments, "--json", "--exit-with-input"]
-        process = self.enter_context(subprocess.Popen(words, cwd=self._folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        command = [*PROGRAM, *arguments, "--json", "--exit-with-input"]
+        process = self.enter_context(subprocess.Popen(command, cwd=self._folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
         self.callback(process.communicate)
         return process
 
