@@ -4,6 +4,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
+using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

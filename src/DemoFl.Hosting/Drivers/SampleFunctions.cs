@@ -289,7 +289,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
 
     private SampleFailedException Failure(string function, CallFault fault, string detail)
     {
-        string advice = "Correct the function or its arguments.";
+        string advice = fault == CallFault.ServiceUnreachable ? "Check the sample's service." : "Correct the function or its arguments.";
         if (fault == CallFault.Exception && _folder is not null)
         {
             advice += " If it only needs more realistic rows, give your own as `sample`, or state an example of the result as `returns`.";

@@ -11,6 +11,9 @@ internal sealed class ServiceRelay : IDisposable
     /// <summary>Each takes two of the node's file descriptors.</summary>
     public const int MaxConnections = 64;
 
+    private const string Unreachable = "its data service cannot be reached; its owner has the cause";
+    private const string Remedy = "start the service, or correct host and port in its file and restart the node";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     /// <summary>Each closed connection holds one of the machine's ports for a minute, so code must not open them without a pause.</summary>
@@ -55,7 +58,24 @@ internal sealed class ServiceRelay : IDisposable
             socket.Dispose();
             cancellation.ThrowIfCancellationRequested();
             string cause = e is SocketException ? e.Message : $"no reply in {Patience.TotalSeconds} s";
-            throw new CodeException("its data service does not answer", $"the data service {service.Address} does not answer ({cause})");
+            throw new CodeException(Unreachable, $"the data service {service.Address} does not answer ({cause})");
+        }
+    }
+
+    /// <summary>
+    /// Tries the address, because a driver's error does not show whether the service or the code is at fault. Returns the cause with
+    /// the owner's remedy; null if the service answers, or if there is none.
+    /// </summary>
+    public static async Task<CodeException?> FindOutageAsync(DataService? service, CancellationToken cancellation)
+    {
+        try
+        {
+            using var connection = service is null ? null : await ConnectAsync(service, cancellation);
+            return null;
+        }
+        catch (CodeException outage)
+        {
+            return new CodeException(Unreachable, $"{outage.Message}; {Remedy}") { IsOutage = true };
         }
     }
 
@@ -124,7 +144,7 @@ internal sealed class ServiceRelay : IDisposable
         catch (CodeException failure)
         {
             // The code's driver sees only a connection that closes.
-            Warn(failure.Message);
+            Warn($"{failure.Message}; {Remedy}");
         }
         catch (OperationCanceledException)
         {

@@ -241,6 +241,11 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
             throw;
         }
 
+        if (fault.Fault == CallFault.Exception && await ServiceRelay.FindOutageAsync(settings.Service, cancellation) is { } outage)
+        {
+            throw new CallFaultException(CallFault.ServiceUnreachable, $"{Prose.Capitalised(outage.Message)}.\n{fault.Detail}");
+        }
+
         throw fault;
     }
 

@@ -115,6 +115,9 @@ internal sealed class CodeException(string told, string message) : IOException(m
 {
     public string Told => told;
 
+    /// <summary>Whether the data service does not answer, which may pass and is no fault of the code.</summary>
+    public bool IsOutage { get; init; }
+
     /// <summary>The wait for the owner's decision, if that is the cause; otherwise null.</summary>
     public Node.Standby.Holdup? Holdup { get; init; }
 }

@@ -128,7 +128,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
         if (await StartAsync().WaitAsync(cancellation) is { } failure)
         {
-            throw new TrainerException(failure.Message);
+            throw failure.IsOutage ? DeclineFor(failure) : new TrainerException(failure.Message);
         }
     }
 
@@ -156,6 +156,11 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
             // The traceback comes through a pipe, and may be later than the call's end.
             await Task.WhenAny(process.Exit, Task.Delay(Pause));
             Report(process);
+        }
+
+        if (await _site.FindOutageAsync(CancellationToken.None) is { } outage)
+        {
+            throw DeclineFor(outage);
         }
     }
 
@@ -283,6 +288,13 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         _released = process;
         _ = process.DisposeAsync().AsTask();
         return true;
+    }
+
+    /// <summary>Warns the owner. The server waits for the party, as it does for a trainer that cannot be reached.</summary>
+    private NoAnswerException DeclineFor(CodeException outage)
+    {
+        DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{Offer.Run} outage", outage.Message).Within(Terms.Node));
+        return new NoAnswerException(outage.Told) { Cause = Protocol.DeclineCause.TrainerUnreachable };
     }
 
     private void NoteResult() => Folder.NoteResult(Trainer.LastModel);

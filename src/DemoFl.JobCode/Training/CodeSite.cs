@@ -74,6 +74,10 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <inheritdoc cref="DataService.Redact"/>
     public string Redact(string text) => settings.Redact(text);
 
+    /// <inheritdoc cref="ServiceRelay.FindOutageAsync"/>
+    public Task<CodeException?> FindOutageAsync(CancellationToken cancellation) =>
+        ServiceRelay.FindOutageAsync(settings.Service, cancellation);
+
     public PackageCheck PackagesOf(CodeArchive code) => new(settings, code, hasTable: Table is not null);
 
     /// <summary>Tries the interpreter, the sandbox and its devices, without any code. Returns null if there are no devices.</summary>
@@ -89,13 +93,18 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <param name="code">The code.</param>
     /// <param name="starting">Called after all checks, just before the code starts. An exception prevents that.</param>
     /// <param name="cancellation">Interrupts the checks.</param>
-    /// <exception cref="CodeException">The interpreter, the launcher or the sandbox cannot run it.</exception>
+    /// <exception cref="CodeException">The interpreter, the launcher or the sandbox cannot run it, or its data service is down.</exception>
     public async Task<CodeProcess> StartAsync(CodeArchive code, Action starting, CancellationToken cancellation)
     {
         if (settings.Launcher is not "" && code.Entry != CodeArchive.Script)
         {
             const string Reason = $"its launcher needs a script, and the job's code has no {CodeArchive.Script}";
             throw new CodeException(Reason, Reason);
+        }
+
+        if (await FindOutageAsync(cancellation) is { } outage)
+        {
+            throw outage;
         }
 
         var packages = PackageCheck.PackagesAtStart(settings, code, hasTable: Table is not null);

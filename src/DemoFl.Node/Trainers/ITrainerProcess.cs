@@ -22,6 +22,6 @@ internal interface ITrainerProcess
     string Withhold(string text);
 
     /// <summary>Shows the owner the output of a failed call.</summary>
-    /// <exception cref="Learning.NoAnswerException">The owner has ended the process.</exception>
+    /// <exception cref="Learning.NoAnswerException">The owner has ended the process, or its data service is down.</exception>
     Task ReportFailureAsync();
 }

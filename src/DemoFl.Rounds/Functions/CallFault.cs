@@ -61,6 +61,11 @@ internal sealed record CallFault(string Code, string Text)
 
     public static readonly CallFault DataChanged = new("data-changed", "the data has changed since the job began. Open a new job");
 
+    public static readonly CallFault ServiceUnreachable = new(
+        "service-unreachable",
+        "the site's data service cannot be reached. Its owner has the cause. Repeat the call once the service is back"
+    );
+
     public static readonly CallFault NoSiteArguments = new(
         "no-site-arguments",
         "the call has arguments by site, but none under this site's name"
@@ -94,6 +99,7 @@ internal sealed record CallFault(string Code, string Text)
         Crashed,
         Limit,
         DataChanged,
+        ServiceUnreachable,
         NoSiteArguments,
         NotRepeatable,
         ChainedAssignment,

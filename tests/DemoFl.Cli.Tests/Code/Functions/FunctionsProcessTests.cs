@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Storage;
@@ -43,6 +45,24 @@ public sealed class FunctionsProcessTests : CodeFolderTests
         Assert.Contains("no regular file", (await FaultAsync(process, "link")).Detail, StringComparison.Ordinal);
         Assert.Contains("exit code 3", (await FaultAsync(process, "crash")).Detail, StringComparison.Ordinal);
         Assert.Equal(5, NumberIn(await process.CallAsync("size", false, new MapValue(), null, default)));
+    }
+
+    [SandboxFact]
+    public async Task Call_FailsWhileItsDataServiceIsDown_IsNoErrorOfTheFunction()
+    {
+        const string Sites = "import demofl\n@demofl.summed\ndef fail(service): raise OSError('closed')\n";
+        using var listener = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var service = new DataService { Host = "127.0.0.1", Port = ((IPEndPoint)listener.LocalEndPoint!).Port };
+        var settings = Settings with { Service = service, Sandbox = SandboxKind.None };
+        await using var process = new FunctionsProcess(CodeOf("sites.py", Sites), settings);
+
+        var down = await FaultAsync(process, "fail");
+        listener.Listen();
+        var up = await FaultAsync(process, "fail");
+
+        Assert.Equal([CallFault.ServiceUnreachable, CallFault.Exception], [CallFault.Named(down.Message), up.Fault]);
+        Assert.Matches($"^The data service {service.Address} does not answer .*start the service", down.Detail);
     }
 
     [RSandboxFact]
