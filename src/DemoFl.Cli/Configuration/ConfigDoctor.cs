@@ -255,7 +255,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             await CheckAsync(RuntimeDoctor.Name, "see \"Prepare a site to run code\" in the manual.", check);
         }
 
-        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(code => code.NeedsNamespaces || code.Slurm is not null);
+        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(UnitCheck.Concerns);
         if (runtimes.ToArray() is [_, ..] confined && UnitCheck.Of(Value<string>(Flags.Name)!, confined) is { } unit)
         {
             _findings.Add(unit);

@@ -7,6 +7,10 @@ namespace DemoFl.Cli.Configuration;
 /// <summary>Reads a node's installed systemd unit. <c>doctor</c> runs outside it, so no trial can show that it forbids a sandbox.</summary>
 internal static partial class UnitCheck
 {
+    /// <summary>Whether a unit's settings can keep this runtime from working.</summary>
+    public static bool Concerns(CodeSettings runtime) =>
+        runtime.NeedsNamespaces || runtime.Slurm is not null || runtime.Image?.Engine == ImageEngine.Docker;
+
     /// <summary>Null unless a kit's unit is installed for this node, or the shipped one is enabled for it.</summary>
     public static Finding? Of(string node, IReadOnlyList<CodeSettings> runtimes, string units = "/etc/systemd/system")
     {
@@ -28,10 +32,17 @@ internal static partial class UnitCheck
 
     private static Finding Judge(string unit, ILookup<string, string> settings, IReadOnlyList<CodeSettings> runtimes)
     {
-        bool isRestricted = settings["RestrictNamespaces"].LastOrDefault() is "yes" or "true" or "on" or "1";
-        if (isRestricted && runtimes.Any(runtime => runtime.NeedsNamespaces))
+        if (IsOn("RestrictNamespaces") && runtimes.Any(runtime => runtime.NeedsNamespaces))
         {
             return Finding.Fail("unit", $"{unit} forbids namespaces, so the node can run no code.", $"allow them {Sandbox.UnitRemedy}.");
+        }
+
+        // Docker's daemon runs outside the unit, and mounts the sockets of a data service or of training code by their paths.
+        bool hasOtherTemporaryFolder = settings["Environment"].Any(line => line.Contains("TMPDIR=", StringComparison.Ordinal));
+        if (IsOn("PrivateTmp") && !hasOtherTemporaryFolder && runtimes.Any(runtime => runtime.Image?.Engine == ImageEngine.Docker))
+        {
+            string detail = $"{unit} has PrivateTmp, so Docker cannot mount the sockets of a data service or of training code.";
+            return Finding.Warn("unit", detail, "add Environment=TMPDIR=FOLDER, with a short path within its ReadWritePaths.");
         }
 
         bool isReadOnly = settings["ProtectSystem"].LastOrDefault() is "strict";
@@ -50,6 +61,8 @@ internal static partial class UnitCheck
         }
 
         return Finding.Ok("unit", $"{unit} allows what a job's code needs");
+
+        bool IsOn(string key) => settings[key].LastOrDefault() is "yes" or "true" or "on" or "1";
     }
 
     [GeneratedRegex("\"(?<path>[^\"]*)\"|(?<path>\\S+)")]

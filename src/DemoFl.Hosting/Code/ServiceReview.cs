@@ -49,9 +49,12 @@ internal static class ServiceReview
         string inProject = service.AsksForEachJob
             ? "Each job on this service waits for you, also in a project. To waive that, set ask-each-job to false."
             : "A project's jobs on this service run unasked, however its data has changed, because you have set ask-each-job to false.";
+
+        // A project's first screen says that its jobs run unasked.
+        string exception = request.Kind == RequestKind.Project && service.AsksForEachJob ? "Each job still waits for you. " : "";
         return request with
         {
-            Summary = request.Summary! with { Persons = Persons },
+            Summary = request.Summary! with { Persons = Persons, Also = exception + request.Summary.Also },
             Details = [.. LinesOf(service), inProject, .. request.Details],
         };
     }

@@ -112,15 +112,16 @@ public sealed class DataServiceTests : CodeFolderTests
         {
             using var owner = new DataOwner(null, Folder["state"]);
             var data = DataOf($"{Address}user: {user}", new CodeSettings { Python = "python3" });
-            var host = new NodeHost([], "north", owner, data, null!, null!);
+            var host = new NodeHost([], "north", owner, data, new Identity.FirstUseTrust(), null!);
             await using var jobs = CodeAt(host);
-            Action join = work == "functions"
-                ? ((FunctionsJob)jobs.Open(offer, () => null)!).Consent.RequireToJoin
-                : () => ConsentAt(host, "north").Require(offer, TrainerDataset.View(minRows: 1, keepsBook: true), () => null);
+            Action join =
+                work == "functions"
+                    ? ((FunctionsJob)jobs.Open(offer, () => null)!).Consent.RequireToJoin
+                    : () => ConsentAt(host, "north").Require(offer, TrainerDataset.View(minRows: 1, keepsBook: true), () => null);
             if (Record.Exception(join) is UnreadTableException unread)
             {
                 unread.Work!(CancellationToken.None);
-                Assert.IsType<NodeRefusedException>(Record.Exception(join));
+                Assert.Throws<NodeRefusedException>(join);
             }
 
             return Assert.Single(approvals.All);
@@ -133,6 +134,19 @@ public sealed class DataServiceTests : CodeFolderTests
         var offer = OfferOf(hasSchema: false) with { Digest = Hash256.Of("abc"u8) };
 
         Assert.Equal("ba7816bf8f01cfea414140de5dae2223", JobRequests.Of(offer).Id);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ProjectRequest_FirstScreen_SaysWhetherEachJobStillWaits(bool asks)
+    {
+        var service = ServiceFile.Read(Write("service.yaml", $"{Address}ask-each-job: {asks}"));
+        var project = CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings()) with { Kind = RequestKind.Project };
+
+        string also = ServiceReview.AddTo(project, service).Summary!.Also;
+
+        Assert.Equal(asks, also.StartsWith("Each job still waits for you.", StringComparison.Ordinal));
     }
 
     [Fact]

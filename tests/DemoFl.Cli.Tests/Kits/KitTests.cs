@@ -434,7 +434,8 @@ public sealed partial class KitTests : ConfiguredTests
         await RunAsync(install);
         Assert.Equal(Lab.Doctor.Verdict.Fail, Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict);
 
-        await RunAsync([.. install, "--allow-code"]);
+        var (_, output, _) = await ConsoleRun.InvokeAsync([.. install, "--allow-code"]);
+        Assert.Contains("until node.yaml sets code-python", output, StringComparison.Ordinal);
         await RunAsync(install);
 
         Assert.Equal(Lab.Doctor.Verdict.Ok, Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict);

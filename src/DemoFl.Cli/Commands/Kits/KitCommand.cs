@@ -145,6 +145,11 @@ internal sealed class KitCommand
                 output.WriteLine("The kit's systemd unit runs as root. For a real deployment, install the kit as a dedicated user.");
             }
 
+            if (target.AllowsCode)
+            {
+                output.WriteLine("The unit allows a job's code. The node runs none until node.yaml sets code-python or code-rscript.");
+            }
+
             output.WriteLine(
                 expected is null
                     ? $"Confirm the organiser's fingerprint by phone before first use: {fingerprint}"

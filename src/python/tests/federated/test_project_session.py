@@ -23,7 +23,7 @@ for (site in names(rows)) write.csv(rows[[site]], file.path(site, "data.csv"), r
 """
 
 
-def issue_kits(folder, port):
+def issue_kits(folder, port, site_options=()):
     members = {"s1": "server", **dict.fromkeys(SITES, "site"), "ada": "person"}
     office = folder / "office"
     office.mkdir()
@@ -37,7 +37,8 @@ def issue_kits(folder, port):
     fingerprint = re.search("to confirm: (.*)", issued)[1]
     for name in members:
         shutil.copy(office / "kits" / f"{name}.kit", folder / name)
-        run([*command(), "kit", "install", f"{name}.kit", f"--fingerprint={fingerprint}"], folder / name)
+        options = site_options if name in SITES else ()
+        run([*command(), "kit", "install", f"{name}.kit", f"--fingerprint={fingerprint}", *options], folder / name)
 
 
 class Owner:

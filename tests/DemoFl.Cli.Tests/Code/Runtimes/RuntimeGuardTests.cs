@@ -73,6 +73,18 @@ public sealed class RuntimeGuardTests : RuntimeFolderTests
     }
 
     [Theory]
+    [InlineData("", "Warn")]
+    [InlineData("Environment=TMPDIR=/srv/kit/tmp", "Ok")]
+    public void Unit_DockerUnderPrivateTmp_NeedsAnotherTemporaryFolder(string line, string verdict)
+    {
+        Write("demofl-north.service", $"[Service]\nPrivateTmp=yes\n{line}\n");
+        var runtime = Read($"runtimes: {{default: {{python: p, engine: docker, image: '{Image}'}}}}").Code;
+
+        Assert.True(UnitCheck.Concerns(runtime));
+        Assert.Equal(verdict, UnitCheck.Of("north", [runtime], Folder.Path)!.Verdict.ToString());
+    }
+
+    [Theory]
     [InlineData("\"/srv/my kit\"", "Fail")]
     [InlineData("\"/srv/my kit\" -/shared/", "Ok")]
     public void Unit_SlurmFolder_MustBeWritable(string paths, string verdict)
