@@ -21,6 +21,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         schema: schema.json
         ends: 2999-12-31
         work: [studies, training, functions]
+        max-workspace: 1M
         analysts: [admin, {Colleague}]
         """;
 
@@ -49,12 +50,16 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await AskAndReadTheUseAsync();
         await CallWithoutTheFormAsync();
         await NarrowAfterAColleagueAsync();
+        await EmptyTheWorkspaceAsync();
         await EndAsync();
 
         var log = (await _sites.RunAsync("node log --state state")).Split('\n').Select(line => JsonNode.Parse(line)!);
         var own = log.Where(line => $"{line["by"]}" == "maria").ToArray();
-        Assert.Equal(["narrowed", "approved", "narrowed", "denied", "denied"], own.Select(line => $"{line["outcome"]}"));
-        Assert.EndsWith("north.csv: limit on questions: 1", $"{own[2]["name"]}", StringComparison.Ordinal);
+        Assert.Equal(
+            ["narrowed", "emptied", "approved", "narrowed", "emptied", "denied", "denied"],
+            own.Select(line => $"{line["outcome"]}")
+        );
+        Assert.EndsWith("north.csv: limit on questions: 1", $"{own[3]["name"]}", StringComparison.Ordinal);
     }
 
     public void Dispose() => _sites.Dispose();
@@ -175,6 +180,26 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await SaysAsync(JobNamed("ages"), "the project's limit on questions leaves 0");
     }
 
+    private async Task EmptyTheWorkspaceAsync()
+    {
+        var id = JsonNode.Parse(await _sites.RunAsync($"project show trial {_sites.Connection}"))!["id"];
+        string files = Directory.CreateDirectory(_sites.Folder["state", "workspaces", $"{id}", "north", "files"]).FullName;
+        await File.WriteAllBytesAsync(Path.Combine(files, "crops"), new byte[500_000]);
+        await _page.ReloadAsync();
+        await SaysAsync(Approved.Locator(".workspace"), "kB of 1");
+
+        await ClickAsync("Empty the workspace");
+        await SaysAsync(_page.Locator("#question"), "Empty the workspace of trial?");
+        await LookAtTextAsync("empty");
+        await ClickAsync("Back");
+        Assert.True(Directory.Exists(files));
+
+        await ClickAsync("Empty the workspace");
+        await ClickAsync("Yes, empty it");
+        await SaysAsync(Approved.Locator(".workspace"), "Workspace0 ");
+        Assert.Empty(Directory.GetFiles(_sites.Folder["state", "workspaces"], "crops", SearchOption.AllDirectories));
+    }
+
     private async Task EndAsync()
     {
         await _sites.RunAsync($"project propose project.yaml --set max-questions=300 {_sites.Connection}");
@@ -187,7 +212,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await Approved.GetByText("End the project").ClickAsync();
         await ClickAsync("Yes, end it");
         await CountsAsync(_page.Locator(".project .chip:text-is('Ended')"), 2);
-        await CountsAsync(_page.Locator(".project button"), 0);
+        await CountsAsync(_page.Locator(".project .buttons button"), 0);
 
         await _sites.SubmitAsync("late", "project: 1\ntask: table-one\ncolumns: [arm]");
         await SaysAsync(JobNamed("late"), "failed");
