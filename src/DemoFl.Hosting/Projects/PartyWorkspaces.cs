@@ -29,7 +29,13 @@ internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int
     /// <exception cref="Node.NodeRefusedException">It waits for the owner.</exception>
     public void RequireToJoin(JobOffer offer, JobConsent consent, string place)
     {
-        if (RequireUsed(offer) is not { } workspace || workspace.FindBlock(offer.Terms.CodeSha256) is not { } block)
+        if (RequireUsed(offer) is not { } workspace)
+        {
+            return;
+        }
+
+        new KeptColumns(workspace, () => KeptIn(offer)).RequireTypes();
+        if (workspace.FindBlock(offer.Terms.CodeSha256) is not { } block)
         {
             return;
         }

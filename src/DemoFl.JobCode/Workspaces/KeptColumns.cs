@@ -1,3 +1,4 @@
+using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -18,18 +19,30 @@ internal sealed class KeptColumns(Workspace workspace, Func<SchemaField[]> annou
         }
     }
 
+    /// <summary>Returns if each is announced with the type that it was kept with. Call <see cref="RequireAll"/> first.</summary>
+    /// <exception cref="NoAnswerException">One is not.</exception>
+    public void RequireTypes()
+    {
+        foreach (var version in announced().GroupBy(field => field.KeptBy!))
+        {
+            var columns = workspace.Folder.ReadColumns(version.Key).Columns.ToDictionary(column => column.Name);
+            if (version.Select(field => ObjectionToType(field, columns[field.Name])).OfType<string>().FirstOrDefault() is { } objection)
+            {
+                throw new NoAnswerException(objection);
+            }
+        }
+    }
+
     public double[] Read(SchemaField field)
     {
         Require(field);
         var column = workspace.Folder.ReadColumns(field.KeptBy!).Columns.First(stored => stored.Name == field.Name);
-        var kept = KeptFields.FieldOf(column);
-        bool hasSameLevels = kept.Levels.ToHashSet().SetEquals(field.Levels);
-        if (kept.Type != field.Type || (kept.Type == FieldType.Category && !hasSameLevels))
+        if (ObjectionToType(field, column) is { } objection)
         {
-            throw new InvalidDataException($"'{field.Name}' was kept with another type or other categories. Use the call's schema.");
+            throw new InvalidDataException($"{objection}.");
         }
 
-        if (kept.Type != FieldType.Category)
+        if (column.Kind != ColumnKind.Category)
         {
             return column.Numbers;
         }
@@ -50,6 +63,16 @@ internal sealed class KeptColumns(Workspace workspace, Func<SchemaField[]> annou
         {
             throw new InvalidDataException($"{Prose.Capitalised(objection)}.");
         }
+    }
+
+    /// <summary>It looks at no value, so that a schema cannot ask whether they are all 0 or 1.</summary>
+    private static string? ObjectionToType(SchemaField field, ValueColumn column)
+    {
+        var kept = KeptFields.FieldOf(column);
+        bool hasSameLevels = kept.Type != FieldType.Category || kept.Levels.ToHashSet().SetEquals(field.Levels);
+        return kept.Type == field.Type && hasSameLevels
+            ? null
+            : $"'{field.Name}' was kept with another type or other categories; use the call's schema";
     }
 
     private string? ObjectionTo(SchemaField[] fields)

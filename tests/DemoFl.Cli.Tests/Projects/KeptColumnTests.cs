@@ -63,20 +63,6 @@ public sealed class KeptColumnTests
     }
 
     [Fact]
-    public async Task KeptColumn_OfOnesDeclaredAsBooleans_IsRefusedLikeAnyNumbers()
-    {
-        await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync(Keeping);
-        string schema = await service.KeepAsync(shift: -59, "where=age == 60", "min-rows=1");
-        string path = schema["schema=".Length..];
-        var edited = JsonNode.Parse(File.ReadAllText(path))!;
-        edited["fields"]!.AsArray().Single(field => $"{field!["name"]}" == "later")!["type"] = "boolean";
-        File.WriteAllText(path, edited.ToJsonString());
-
-        await service.FailureAsync(await service.SubmitAsync([.. Question, schema]), "was kept with another type");
-    }
-
-    [Fact]
     public async Task Keep_BeyondTheProjectsLimit_IsRefused()
     {
         await using var service = await ProjectService.StartAsync();

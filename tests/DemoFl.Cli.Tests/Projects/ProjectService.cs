@@ -35,6 +35,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     private static readonly MarkedFunction[] Marks =
     [
         new("ages", IsReleased: false, 0) { Parameters = [new("shift", ParameterKind.Numbers)] },
+        new("copy", IsReleased: false, 0) { IsKept = true, Parameters = [] },
         new("keep", IsReleased: false, 0) { IsKept = true, Parameters = [new("shift", ParameterKind.Numbers)] },
     ];
 
@@ -251,6 +252,12 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     {
         public Task<CallValue?> CallAsync(string function, bool isReleased, MapValue arguments, MapValue? labels, CancellationToken stop)
         {
+            if (function == "copy")
+            {
+                var copies = table.Columns.Skip(1).Select(column => column with { Name = $"kept_{column.Name[^1]}" });
+                return Task.FromResult<CallValue?>(new TableValue(table.Rows, [.. copies]));
+            }
+
             double shift = ((double[])((ArrayValue)arguments["shift"]!).Elements)[0];
             if (function == "keep")
             {
