@@ -11,7 +11,10 @@ from typing import Dict, Mapping
 
 import demofl
 
-PROGRAM = shlex.split(os.environ.get("DEMOFL") or "demofl")
+NAMED = os.environ.get("DEMOFL") or "demofl"
+PROGRAM = [NAMED] if os.path.isfile(NAMED) else shlex.split(NAMED)
+if len(PROGRAM) == 1 and NAMED.endswith(".dll"):
+    PROGRAM.insert(0, "dotnet")
 
 
 class Federation(contextlib.ExitStack):

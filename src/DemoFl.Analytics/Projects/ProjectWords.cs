@@ -177,7 +177,8 @@ internal static class ProjectWords
 
         if (scope.Work.Contains(ProjectWork.Functions) && scope.Limits.ReleasedRows > 0)
         {
-            yield return $"Released functions, whose tables leave your site unmasked: {scope.Limits.ReleasedRows:N0} rows in all.";
+            string rows = Prose.Count(scope.Limits.ReleasedRows, "row");
+            yield return $"Released functions, whose tables leave your site unmasked: {rows} in all.";
         }
     }
 

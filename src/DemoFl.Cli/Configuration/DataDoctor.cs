@@ -62,7 +62,7 @@ internal sealed class DataDoctor(DataSettings data, DataOwner owner, FindingList
             await findings.CheckAsync(RuntimeDoctor.Name, "see \"Prepare a site to run code\" in the manual.", check);
         }
 
-        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(code => code.NeedsNamespaces || code.Slurm is not null);
+        var runtimes = data.InEachRuntime().Select(runtime => runtime.Code).Where(UnitCheck.Concerns);
         if (runtimes.ToArray() is [_, ..] confined && UnitCheck.Of(node, confined) is { } unit)
         {
             findings.Add(unit);

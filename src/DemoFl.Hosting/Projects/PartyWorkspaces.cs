@@ -30,14 +30,20 @@ internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int
     /// <exception cref="Node.NodeRefusedException">It waits for the owner.</exception>
     public void RequireToJoin(JobOffer offer, JobConsent consent, string place)
     {
-        if (RequireUsed(offer) is not { } workspace || workspace.FindBlock(offer.Terms.CodeSha256) is not { } block)
+        if (RequireUsed(offer) is not { } workspace)
+        {
+            return;
+        }
+
+        new KeptColumns(workspace, () => KeptIn(offer)).RequireTypes();
+        if (workspace.FindBlock(offer.Terms.CodeSha256) is not { } block)
         {
             return;
         }
 
         var project = workspace.Project;
         var request = block.RequestIn(project) with { Author = offer.Brief.Author };
-        const string Concerns = ", whether the project's workspace may still be used";
+        const string Concerns = ", which has results of earlier data or of revoked code";
         consent.RequireApproved(offer, new ApprovalPlace(place, project.Place.Approvals), request, IsOutdated, Concerns);
         workspace.Accept(block);
 

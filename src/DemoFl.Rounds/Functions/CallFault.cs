@@ -33,6 +33,11 @@ internal sealed record CallFault(string Code, string Text)
         "the result has NaN or an infinite number. Handle missing values and empty groups in the function"
     );
 
+    public static readonly CallFault Infinite = new(
+        "infinite",
+        "a kept column has an infinite number, as after a division by zero or a logarithm of zero. Return a missing value for such rows"
+    );
+
     public static readonly CallFault NotInteger = new(
         "not-integer",
         "the result has a fraction where integers are expected. Make that array a float in every case"
@@ -55,6 +60,11 @@ internal sealed record CallFault(string Code, string Text)
     );
 
     public static readonly CallFault DataChanged = new("data-changed", "the data has changed since the job began. Open a new job");
+
+    public static readonly CallFault ServiceUnreachable = new(
+        "service-unreachable",
+        "the site's data service cannot be reached. Its owner has the cause. Repeat the call once the service is back"
+    );
 
     public static readonly CallFault NoSiteArguments = new(
         "no-site-arguments",
@@ -81,6 +91,7 @@ internal sealed record CallFault(string Code, string Text)
         BadResult,
         Layout,
         NotFinite,
+        Infinite,
         NotInteger,
         Overflow,
         TooManyRows,
@@ -88,6 +99,7 @@ internal sealed record CallFault(string Code, string Text)
         Crashed,
         Limit,
         DataChanged,
+        ServiceUnreachable,
         NoSiteArguments,
         NotRepeatable,
         ChainedAssignment,

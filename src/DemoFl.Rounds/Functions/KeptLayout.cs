@@ -65,8 +65,8 @@ internal sealed class KeptLayout : ResultLayout
 
         if (table.Rows != rows)
         {
-            string detail = $"the result has {table.Rows} rows, and the table has {rows}. Return one value for each row.";
-            throw new CallFaultException(CallFault.BadResult, detail);
+            string detail = $"the result has {Reporting.Prose.Count(table.Rows, "row")}, and the table has {rows:N0}";
+            throw new CallFaultException(CallFault.BadResult, $"{detail}. Return one value for each row.");
         }
 
         return Array.ConvertAll(Columns, column => column with { Numbers = ValuesOf(column, table.Columns[found.IndexOf(column.Name)]) });
@@ -123,15 +123,23 @@ internal sealed class KeptLayout : ResultLayout
             return Recoded(expected, found);
         }
 
-        bool isNumeric = expected.Kind != ColumnKind.Category && found.Kind is ColumnKind.Number or ColumnKind.Boolean;
-        bool isBinary = Array.TrueForAll(found.Numbers, value => value is 0 or 1 or double.NaN);
-        if (!isNumeric || (expected.Kind == ColumnKind.Boolean && !isBinary))
+        // Numbers never pass for booleans, or such a layout would tell whether all of a site's values are 0 or 1.
+        bool isBoolean = found.Kind == ColumnKind.Boolean && Array.TrueForAll(found.Numbers, value => value is 0 or 1 or double.NaN);
+        bool fits = expected.Kind switch
         {
-            throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has another type than expected");
+            ColumnKind.Boolean => isBoolean,
+            ColumnKind.Number => isBoolean || found.Kind == ColumnKind.Number,
+            _ => false,
+        };
+        if (!fits)
+        {
+            string kinds = $"the type {found.Kind}, and {expected.Kind} is expected".ToLowerInvariant();
+            throw new CallFaultException(CallFault.Layout, $"'{expected.Name}' has {kinds}");
         }
 
-        return Array.Exists(found.Numbers, double.IsInfinity)
-            ? throw new CallFaultException(CallFault.NotFinite, $"'{expected.Name}' has an infinite number")
+        int infinite = found.Numbers.Count(double.IsInfinity);
+        return infinite > 0
+            ? throw new CallFaultException(CallFault.Infinite, $"'{expected.Name}' is infinite in {Reporting.Prose.Count(infinite, "row")}")
             : found.Numbers;
     }
 
