@@ -79,6 +79,9 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     public bool IsRunning => !_running.IsCompleted;
 
+    public Func<CancellationToken, Task<bool>>? ServiceProbe =>
+        _site.HasService ? async cancellation => await _site.FindOutageAsync(cancellation) is null : null;
+
     public Func<bool>? IsQueued => _site.Scheduler is null ? null : () => _site.IsQueued;
 
     private CodeJobFolder Folder => Terms.Folder;

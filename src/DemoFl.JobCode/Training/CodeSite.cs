@@ -71,6 +71,8 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     public bool HidesGpus =>
         settings is { Sandbox: not SandboxKind.None, Scheduler: null } && !settings.Devices.Any(NvidiaGpu.Is) && NvidiaGpu.IsInstalled();
 
+    public bool HasService => settings.Service is not null;
+
     /// <inheritdoc cref="DataService.Redact"/>
     public string Redact(string text) => settings.Redact(text);
 

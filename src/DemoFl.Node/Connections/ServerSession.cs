@@ -141,7 +141,18 @@ internal sealed class ServerSession : IDisposable
                 throw new UnreadTableException(table, job) { Run = run };
             }
 
-            Task<string?> AskTrainerAsync() => options.Trainer.ObjectionAsync(job, either.Token);
+            async Task<string?> AskTrainerAsync()
+            {
+                try
+                {
+                    return await options.Trainer.ObjectionAsync(job, either.Token);
+                }
+                catch (Learning.NoAnswerException e)
+                {
+                    throw new Holdup(e.Message) { MayPass = true }.ToException(options.Name, e.Message);
+                }
+            }
+
             if (trains && await memories.Training.CheckAsync(run, accepted.Job, AskTrainerAsync, either.Token) is { } objection)
             {
                 throw Holdup.Unfit.ToException(options.Name, objection);

@@ -30,7 +30,8 @@ internal sealed class OutageWatch(NodeOptions options, ServerSession session, Ti
     {
         if (cause == DeclineCause.TrainerUnreachable && options.Trainer is ExternalTrainer trainer)
         {
-            return async ended => await trainer.UnreadyAsync(ended) is null;
+            // Code may end when its service does, and only the next round starts it again.
+            return trainer.Process?.ServiceProbe ?? (async ended => await trainer.UnreadyAsync(ended) is null);
         }
 
         return cause == DeclineCause.Unrecorded ? _ => Task.FromResult(DisclosureGate.Of(options).CanRecord()) : null;

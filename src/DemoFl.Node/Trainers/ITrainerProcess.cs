@@ -6,6 +6,9 @@ internal interface ITrainerProcess
     /// <summary>A folder in memory for the windows of a <see cref="SharedExchange"/>; null if the process can see the node's.</summary>
     string? WindowFolder { get; }
 
+    /// <summary>Tries whether the code's data service answers; null if its dataset is no service.</summary>
+    Func<CancellationToken, Task<bool>>? ServiceProbe { get; }
+
     /// <summary>Marks the process as at work until the result is disposed of; null if it never ends for being idle.</summary>
     IDisposable? Use() => null;
 

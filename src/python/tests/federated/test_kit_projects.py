@@ -53,6 +53,18 @@ class Trainer:
 
 trainer = Trainer()
 """
+ASKS_AT_THE_JOIN = TRAINER.replace("return None", "query(demofl.data_service())")
+SCRIPT = QUERY + """
+import numpy
+
+model = {"w": numpy.zeros(1, "float32")}
+for round in demofl.client.rounds(model):
+    model["w"] += query(demofl.data_service())
+    round.report(10)
+"""
+CODE = [
+    ("functions", "sites.py", FUNCTIONS), ("training", "trainer.py", TRAINER), ("asking", "trainer.py", ASKS_AT_THE_JOIN),
+    ("script", "train.py", SCRIPT)]
 
 pytestmark = pytest.mark.skipif(not (shutil.which("bwrap") and shutil.which("socat")), reason="needs bubblewrap and socat")
 
@@ -116,7 +128,7 @@ def with_mounts_of(unit):
 @pytest.fixture(scope="module")
 def sites(tmp_path_factory, command_host):
     folder = tmp_path_factory.mktemp("kits")
-    for name, file, text in [("functions", "sites.py", FUNCTIONS), ("training", "trainer.py", TRAINER)]:
+    for name, file, text in CODE:
         (folder / name).mkdir()
         (folder / name / file).write_text(text)
     with pytest.MonkeyPatch.context() as patch, Ports() as ports, Service(folder) as service:
@@ -174,12 +186,14 @@ def test_a_call_says_that_a_service_is_down_and_later_fills_the_workspace(sites)
     assert re.search(f"127.0.0.1:{north.port} does not answer .*start the service", sites.service.processes["north"].errors)
 
 
-def test_training_waits_for_a_service_that_goes_down_and_says_so(sites):
+# The node's own trial takes the first answer. The service goes down in the second round, which ends a script, or at the join.
+@pytest.mark.parametrize("code, answers", [("training", 2), ("script", 2), ("asking", 1)])
+def test_training_waits_for_a_service_that_goes_down_and_says_so(sites, code, answers):
     north = sites.databases["north"]
     north.stop()
-    north.start(answers=2)  # The node's own trial, and the first round.
+    north.start(answers)
     keys = dict(sites=SITES, dataset="omop", rounds=2, evaluate=False, start={"w": np.zeros(1, np.float32)})
-    job = sites.analyst.submit(code=sites.service.folder / "training", **keys)
+    job = sites.analyst.submit(code=sites.service.folder / code, **keys)
     events = sites.service.folder / "s1" / "run" / "jobs" / f"{job.number:04}" / "events.jsonl"
 
     def study():
