@@ -13,6 +13,8 @@ namespace DemoFl.Hosting.Projects;
 /// <summary>Gives one party's jobs the workspaces of their projects, and holds them to the rules of those. Thread-safe.</summary>
 internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int party)
 {
+    private const int MaxJobs = 64;
+
     private readonly ConcurrentDictionary<RunId, DatasetDigests> _digests = new();
 
     /// <summary>The kept columns that a job may read.</summary>
@@ -88,6 +90,11 @@ internal sealed class PartyWorkspaces(NodeHost host, PartyProjects projects, int
         }
 
         var folder = new WorkspaceFolder(host.Owner.State, project.Id, host.NameOf(party));
+        if (_digests.Count > MaxJobs)
+        {
+            _digests.Clear();
+        }
+
         var digests = _digests.GetOrAdd(offer.Run, _ => new DatasetDigests(host));
         return new Workspace(folder, project, () => digests.Of(offer.Dataset ?? DataSettings.Unnamed));
     }
