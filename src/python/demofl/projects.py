@@ -66,8 +66,8 @@ class Project:
         """Each ``site`` with its ``state`` as of now, the ``reason`` of a refusal, and the terms that its owner has ``narrowed``.
 
         The state is ``approved``, ``pending``, ``denied``, ``ended``, ``refused`` by a policy, ``unasked``, ``offline``, or
-        ``unavailable`` if the site has approved but is paused. A site that has approved also has the ``questions``, ``calls``, ``numbers``,
-        ``released_rows`` and ``rounds`` that remain.
+        ``unavailable`` if the site has approved but cannot take part, as when it is paused. A site that has approved also has the
+        ``questions``, ``calls``, ``numbers``, ``released_rows`` and ``rounds`` that remain.
         """
         rows = []
         for site in self.info()["standing"]:

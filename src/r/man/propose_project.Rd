@@ -42,7 +42,8 @@ The others return a list of class \code{demofl_project}, which shows the project
 \item{sites}{A data frame of each \code{site}, its \code{state}, the \code{questions}, \code{calls}, \code{numbers}, \code{released_rows}
 and \code{rounds} that remain, the \code{reason} of a refusal, and the terms that its owner has \code{narrowed}. The state is
 \code{"approved"}, \code{"pending"}, \code{"denied"}, \code{"ended"}, \code{"refused"} by a policy, \code{"unasked"}, \code{"offline"}, or
-\code{"unavailable"} if the site has approved but is paused. The limits are \code{NA} unless the site has approved.}
+\code{"unavailable"} if the site has approved but cannot take part, as when it is paused.
+The limits are \code{NA} unless the site has approved.}
 \item{columns}{A data frame of each column's \code{name}, \code{type}, \code{categories}, \code{title} and \code{unit}.}
 \item{schema}{The schema as a list, which \code{\link{rehearse}} also takes, or \code{NULL}.}
 \item{name, number, id, author}{Its name, the number of the job that has proposed it, the owners' ID of its request, and who has proposed

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Projects;
-using DemoFl.Cli.Commands;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;

@@ -6,7 +6,6 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Rounds;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 using Microsoft.Extensions.Logging.Abstractions;
