@@ -25,8 +25,8 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
 
     private readonly string _name = host.NameOf(party);
 
-    /// <summary>The table of each project as it was last read, by the project's ID.</summary>
-    private readonly ConcurrentDictionary<string, ReadTable> _tables = new();
+    /// <summary>The table as each job has last read it. Jobs share none, because a file's date does not show every change.</summary>
+    private readonly ConcurrentDictionary<(string Project, RunId Run), ReadTable> _tables = new();
 
     /// <summary>The open jobs that have had an answer, with their numbers.</summary>
     private readonly ConcurrentDictionary<RunId, uint> _begun = new();
@@ -355,7 +355,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
     }
 
     private ProjectTable? CurrentTable(JobOffer offer, ProjectConsent project) =>
-        _tables.GetValueOrDefault(project.Id) is { } read && read.Written == LastWrite(offer) ? read.Table : null;
+        _tables.GetValueOrDefault((project.Id, offer.Run)) is { } read && read.Written == LastWrite(offer) ? read.Table : null;
 
     private ProjectTable Read(JobOffer offer, ProjectConsent project, CancellationToken cancellation)
     {
@@ -366,7 +366,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             _tables.Clear();
         }
 
-        _tables[project.Id] = new ReadTable(written, table);
+        _tables[(project.Id, offer.Run)] = new ReadTable(written, table);
         return table;
     }
 

@@ -74,13 +74,20 @@ public sealed class ProjectServiceTests
         Assert.Contains("By site", await service.ResultAsync(job), StringComparison.OrdinalIgnoreCase);
     }
 
-    [Fact]
-    public async Task Table_OnePatientCorrected_TheNextQuestionWaitsEvenOnOtherColumns()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Table_OnePatientCorrected_TheNextQuestionWaitsEvenOnOtherColumns(bool keepsDate)
     {
         await using var service = await ProjectService.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync("task=table-one", "columns=age");
+        var written = File.GetLastWriteTimeUtc(service.Folder["north.csv"]);
         service.CorrectOnePatient();
+        if (keepsDate)
+        {
+            File.SetLastWriteTimeUtc(service.Folder["north.csv"], written);
+        }
 
         uint job = await service.SubmitAsync("task=table-one", "columns=age", "where=age > 50");
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
