@@ -23,8 +23,9 @@ internal sealed record Finding(string Name, Verdict Verdict, string Detail, stri
         ["name"] = Name, ["verdict"] = Verdict.ToString().ToLowerInvariant(), ["detail"] = Detail, ["fix"] = Fix,
     };
 
-    public override string ToString() =>
-        $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Detail)}{Remedy}";
-
-    private string Remedy => Fix is null ? "" : $"{(Detail.EndsWith('.') ? "" : ".")} Fix: {Fix}";
+    public override string ToString()
+    {
+        string line = $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Detail)}";
+        return Fix is null ? line : $"{line.TrimEnd('.')}. Fix: {Fix}";
+    }
 }
