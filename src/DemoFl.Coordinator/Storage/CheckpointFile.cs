@@ -6,23 +6,24 @@ using DemoFl.Storage;
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>
-/// The safetensors files of a run folder. Their metadata have a <c>schema</c> version and a <c>digest</c>: SHA-256 (hex) of the same file
-/// without its digest, so that no byte that matters changes unnoticed.
+/// The safetensors files of a run folder. Their metadata have a <c>schema</c> version and a <c>digest</c>, so that no byte that matters
+/// changes unnoticed. In version 1, that is SHA-256 (hex) of the same file without its digest. In version 2, it is SHA-256 of the header's
+/// JSON without the digest, followed by the SHA-256 of the values, which a round has already computed.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class CheckpointFile
 {
+    /// <summary>The version that <see cref="Write"/> writes.</summary>
     public const int SchemaVersion = 1;
 
+    private const int ModelSchemaVersion = 2;
     private const string Schema = "schema";
     private const string Digest = "digest";
 
     /// <summary>Writes one durably, in place of what is there.</summary>
     public static void Write(string path, ParameterLayout layout, Func<ReadOnlySpan<float>> values, IReadOnlyDictionary<string, string> metadata)
     {
-        var all = Safetensors.ForLoaders(metadata);
-        all.Remove(Digest);
-        all[Schema] = SchemaVersion.ToString(CultureInfo.InvariantCulture);
+        var all = WithoutDigest(metadata, SchemaVersion);
         var digest = HeavyWork.PassOver((long)values().Length * sizeof(float), () => DigestOf(layout, values(), all));
         DurableFile.Write(path, stream =>
         {
@@ -33,6 +34,15 @@ public static class CheckpointFile
             stream.Position = sizeof(ulong);
             stream.Write(SafetensorsHeader.Encode(layout, written));
         });
+        GC.KeepAlive(values);
+    }
+
+    /// <summary>Like <see cref="Write"/>, but uses the values' known hash instead of hashing them again.</summary>
+    internal static void WriteModel(string path, ParameterLayout layout, Blob values, IReadOnlyDictionary<string, string> metadata)
+    {
+        var all = WithoutDigest(metadata, ModelSchemaVersion);
+        all[Digest] = DigestOf(layout, values.Hash, all);
+        DurableFile.Write(path, stream => Safetensors.Write(stream, layout, values.Values.Span, all));
         GC.KeepAlive(values);
     }
 
@@ -52,7 +62,7 @@ public static class CheckpointFile
     public static (ParameterLayout Layout, float[] Values, IReadOnlyDictionary<string, string> Metadata) Read(Stream stream, string path)
     {
         var read = Parse(() => Safetensors.Read(stream), path);
-        Verify(read.Layout, read.Values, read.Metadata, path);
+        Verify(read.Layout, new Blob(read.Values), read.Metadata, path);
         return read;
     }
 
@@ -64,21 +74,33 @@ public static class CheckpointFile
     internal static (ParameterLayout Layout, Blob Values, IReadOnlyDictionary<string, string> Metadata) Load(Blob file, string path)
     {
         var read = Parse(() => Safetensors.Load(new BlobStream(file)), path);
-        Verify(read.Layout, read.Values.Values.Span, read.Metadata, path);
+        Verify(read.Layout, read.Values, read.Metadata, path);
         GC.KeepAlive(read.Values);
         return read;
     }
 
-    private static void Verify(
-        ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string> metadata, string path)
+    private static Dictionary<string, string> WithoutDigest(IReadOnlyDictionary<string, string> metadata, int version)
     {
-        if (metadata.GetValueOrDefault(Schema) is var schema && schema != $"{SchemaVersion}")
+        var all = Safetensors.ForLoaders(metadata);
+        all.Remove(Digest);
+        all[Schema] = version.ToString(CultureInfo.InvariantCulture);
+        return all;
+    }
+
+    private static void Verify(ParameterLayout layout, Blob values, IReadOnlyDictionary<string, string> metadata, string path)
+    {
+        string schema = metadata.GetValueOrDefault(Schema) ?? "none";
+        if (schema != $"{SchemaVersion}" && schema != $"{ModelSchemaVersion}")
         {
-            throw new InvalidDataException($"{path} has schema version {schema ?? "none"}; this program reads {SchemaVersion}, another release may read it.");
+            throw new InvalidDataException(
+                $"{path} has schema version {schema}; this program reads {SchemaVersion} and {ModelSchemaVersion}, "
+                    + "another release may read it."
+            );
         }
 
         var rest = metadata.Where(m => m.Key != Digest).ToDictionary();
-        if (DigestOf(layout, values, rest) != metadata.GetValueOrDefault(Digest))
+        string digest = schema == $"{SchemaVersion}" ? DigestOf(layout, values.Values.Span, rest) : DigestOf(layout, values.Hash, rest);
+        if (digest != metadata.GetValueOrDefault(Digest))
         {
             throw new InvalidDataException($"{path} is damaged: its content does not match its digest.");
         }
@@ -102,4 +124,7 @@ public static class CheckpointFile
         Safetensors.Write(hash.AppendData, layout, values, metadata);
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
+
+    private static string DigestOf(ParameterLayout layout, Hash256 values, IReadOnlyDictionary<string, string> metadata) =>
+        Convert.ToHexStringLower(SHA256.HashData([.. SafetensorsHeader.Encode(layout, metadata), .. values.ToArray()]));
 }

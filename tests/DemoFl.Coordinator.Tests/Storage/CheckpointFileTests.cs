@@ -35,6 +35,64 @@ public sealed class CheckpointFileTests : FolderTests
         Assert.Equal(metadata, read);
     }
 
+    [Fact]
+    public void WriteModel_Digest_IsTheHashOfTheHeaderAndOfTheValuesHash()
+    {
+        CheckpointFile.WriteModel(Path, Layout, Blob.CopyOf(Values), new Dictionary<string, string> { ["round"] = "1" });
+
+        var (_, values, metadata) = CheckpointFile.Read(Path);
+        using var content = new MemoryStream();
+        Safetensors.Write(content, Layout, Values, metadata.Where(entry => entry.Key != "digest").ToDictionary());
+        byte[] file = content.ToArray();
+        byte[] digest = SHA256.HashData([.. file[8..^8], .. SHA256.HashData(file[^8..])]);
+
+        Assert.Equal(Values, values);
+        Assert.Equal(("2", Convert.ToHexStringLower(digest)), (metadata["schema"], metadata["digest"]));
+    }
+
+    [Theory]
+    [InlineData("value")]
+    [InlineData("round")]
+    [InlineData("schema")]
+    [InlineData("tensor")]
+    public void Read_ModelWithOneChange_IsDamaged(string changed)
+    {
+        CheckpointFile.WriteModel(Path, Layout, Blob.CopyOf(Values), new Dictionary<string, string> { ["round"] = "7" });
+        var (layout, values, read) = CheckpointFile.Read(Path);
+        var metadata = new Dictionary<string, string>(read);
+        switch (changed)
+        {
+            case "value":
+                values[1] = MathF.BitIncrement(values[1]);
+                break;
+            case "tensor":
+                layout = new ParameterLayout([new TensorShape("v", [2])]);
+                break;
+            default:
+                metadata[changed] = "1";
+                break;
+        }
+
+        Safetensors.Write(Path, layout, values, metadata);
+
+        var refusal = Assert.Throws<InvalidDataException>(() => CheckpointFile.Read(Path));
+        Assert.Contains("is damaged", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Save_ForACluster_KeepsTheVersionThatRelease7Reads()
+    {
+        var job = Some.Job();
+        using var folder = RunFolder.Create(Folder.Path, job, Entries.Start, 0.5);
+        var replicated = new RunContents(Folder.Path, job);
+
+        folder.Commit(1, Entries.Changed(1));
+        string name = replicated.Save(2, Entries.Changed(2));
+
+        Assert.Equal("2", CheckpointFile.Read(folder.NewestCheckpoint!).Metadata["schema"]);
+        Assert.Equal("1", CheckpointFile.Read(replicated.PathOfState(name)).Metadata["schema"]);
+    }
+
     private byte[] Written()
     {
         CheckpointFile.Write(Path, Layout, () => Values, new Dictionary<string, string> { ["round"] = "1" });
