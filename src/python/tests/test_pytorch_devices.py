@@ -22,9 +22,13 @@ REPEATABLE = dataclasses.replace(plan(), repeatable=True)
 class LazyBackend:
     """Like ``torch.cuda``. Its generator's state is its last seed."""
 
-    def __init__(self, is_started):
+    def __init__(self, is_started, has_device=True):
         self.is_started = is_started
+        self.has_device = has_device
         self.state = "the user's"
+
+    def is_available(self):
+        return self.has_device
 
     def is_initialized(self):
         return self.is_started
@@ -50,6 +54,14 @@ def test_a_gpu_is_seeded_also_before_its_first_use_and_is_not_started(name, is_s
         assert backend.state == seed_of(REPEATABLE, 2)
 
     assert (backend.state, backend.is_started, torch.initial_seed()) == (afterwards, is_started, 41)
+
+
+def test_a_backend_without_a_device_gets_no_seed(monkeypatch):
+    backend = LazyBackend(is_started=False, has_device=False)
+    monkeypatch.setattr(torch, "cuda", backend)
+
+    with seeded(REPEATABLE):
+        assert backend.state == "the user's"
 
 
 def test_mps_is_seeded_and_restored(monkeypatch):

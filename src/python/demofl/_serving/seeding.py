@@ -55,9 +55,13 @@ def seeded(plan: Plan) -> Iterator[None]:
 
 
 def _lazy_backends(torch: Any) -> List[Any]:
-    """CUDA and XPU start at their first use. Until then they queue a seed, whereas reading their state would start them."""
-    backends = [getattr(torch, name, None) for name in ("cuda", "xpu")]
-    return [backend for backend in backends if hasattr(backend, "is_initialized") and hasattr(backend, "manual_seed_all")]
+    """CUDA and XPU start at their first use. Until then they queue a seed, whereas reading their state would start them.
+
+    Queueing a seed formats the whole stack, which can cost as much as a small round, so a backend without a device is left out.
+    """
+    backends = [getattr(torch, name) for name in ("cuda", "xpu") if hasattr(torch, name)]
+    lazy = [backend for backend in backends if hasattr(backend, "is_initialized") and hasattr(backend, "manual_seed_all")]
+    return [backend for backend in lazy if backend.is_available()]
 
 
 def _has_mps(torch: Any) -> bool:

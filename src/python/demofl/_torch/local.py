@@ -197,6 +197,8 @@ class LocalState:
         return self._read() if self._aside is None else self._aside
 
     def _read(self) -> _Snapshot:
+        if not self._owners:  # most modules have nothing local, and a round reads it four times
+            return _Snapshot({}, {}, self._is_trained)
         state = ModuleState(self._model)
         return _Snapshot({name: state.tensors[name].to("cpu", copy=True) for name in self._names}, state.extra, self._is_trained)
 

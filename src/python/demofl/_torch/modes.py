@@ -49,6 +49,8 @@ class Modes:
             self._apply(before)
 
     def _find(self) -> Set[Module]:
+        if all(module.training for module in self._model.modules()):
+            return set()
         layers = [child for parent in self._model.modules() if parent.training for child in parent.children() if not list(child.children())]
         return {module for module in [*frozen_modules(self._model), *layers] if not module.training}
 
