@@ -167,6 +167,7 @@ READINGS = {
     "copy": lambda config: dict(config)["proximal_mu"], "deep copy": lambda config: copy.deepcopy(dict(config))["proximal_mu"],
     "keywords": lambda config: (lambda proximal_mu, **_: proximal_mu)(**config),
     "renamed": lambda config: {key.replace("-", " "): value for key, value in config.items()}["proximal mu"],
+    "yaml": lambda config: (yaml := pytest.importorskip("yaml")).safe_load(yaml.safe_dump(dict(config)))["proximal_mu"],
     "nothing": lambda config: config["server-round"] / 10}
 
 

@@ -6,6 +6,7 @@ Flower copies a config into records of its own before the client gets it. Those 
 from __future__ import annotations
 
 import contextlib
+import importlib
 from typing import Any, Dict, Iterator, List, Tuple
 
 from .._warnings import warn_if_set
@@ -42,6 +43,14 @@ class _TrackedKey(str):
         return str, (str(self),)
 
 
+def _register_with_yaml() -> None:
+    """PyYAML knows a text only by its exact type, and a client may log its config with it."""
+    with contextlib.suppress(ImportError):
+        yaml = importlib.import_module("yaml")
+        for dumper in (yaml.SafeDumper, yaml.Dumper):
+            dumper.add_representer(_TrackedKey, lambda writer, key: writer.represent_str(str(key)))
+
+
 @contextlib.contextmanager
 def watching_proximal(config: Dict[str, Any], plan: Plan) -> Iterator[Dict[str, Any]]:
     """Yields the config for the client, and then warns if it has read neither key."""
@@ -49,10 +58,11 @@ def watching_proximal(config: Dict[str, Any], plan: Plan) -> Iterator[Dict[str, 
     if not plan.proximal or plan.index != 1:
         yield config
         return
+    _register_with_yaml()
     tracked = {key: _TrackedKey(key) for key in PROXIMAL_KEYS}
     yield {tracked.get(key, key): value for key, value in config.items()}
     if not any(key.uses for key in tracked.values()):
         warn_if_set(
             "trainer-ignores-key", "proximal",
-            "The job sets proximal, which the Flower client ignores, so this is FedAvg and not FedProx. Read config['proximal_mu'] "
-            "and add that term to the client's loss, or leave proximal out of the job.")
+            "The job sets proximal, which the Flower client ignores in its first round, so this may be FedAvg and not FedProx. "
+            "Read config['proximal_mu'] and add that term to the client's loss, or leave proximal out of the job.")
