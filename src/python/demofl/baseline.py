@@ -8,7 +8,7 @@ import pickle
 import time
 from typing import Any, Callable, Dict, Iterable, Iterator, Mapping, Optional, Tuple, Union
 
-from ._command.settings import JobLike, PathLike, new_folder, path_of
+from ._command.settings import JobLike, PathLike, keys_of, new_folder, path_of
 from ._hooks import HasPartyState, LoadsPartyState, supports
 from ._local.parties import by_name, default_name
 from ._serving.hosting import as_trainer, is_table
@@ -19,6 +19,12 @@ from .results import Result
 # With one party, its update is the mean, and there is nobody to hide it from.
 _ONE_PARTY_KEYS = {"fraction": 1, "k_min": 1, "layout": "plain"}
 _ONE_PARTY_OPTIONS = {"allow_plain": True, "min_k": 1}
+_REFUSED = {
+    "resume": "cannot resume",
+    "executor": "trains its parties one after another in this process",
+    "epsilon": "shares nothing, so it adds no noise",
+    "spares": "shares nothing, so it needs no leaders",
+}
 
 
 def run_alone(
@@ -28,10 +34,13 @@ def run_alone(
     """Trains each party on its own data only, and returns each party's :class:`Result` by name. Raises :class:`Error`.
 
     It takes the arguments of :func:`run`, and makes one run for each party, in a subfolder of ``folder``. All of them start from the same
-    model. Each party trains in every round, so ``fraction``, ``k_min`` and ``layout`` do not apply. Tables and ``resume`` are refused.
+    model. Each party trains in every round, so ``fraction``, ``k_min`` and ``layout`` do not apply. Tables, ``resume``, ``executor``,
+    ``epsilon`` and ``spares`` are refused.
     """
-    if settings.get("resume"):
-        raise ValueError("run_alone() cannot resume; leave resume= out")
+    keys = keys_of(job, settings)
+    for key, reason in _REFUSED.items():
+        if keys.get(key):
+            raise ValueError(f"run_alone() {reason}; leave {key} out")
     if isinstance(parties, numbers.Integral) != (trainer is not None):
         raise ValueError("run_alone() takes a list or dict of trainers, or a number with trainer=; see demofl.partition")
     settings = {**settings, **_ONE_PARTY_KEYS}
@@ -39,6 +48,10 @@ def run_alone(
     ignored = [*ignore_warnings, "plain-aggregation"]
     results: Dict[str, Result] = {}
     path = new_folder(time.strftime("%Y%m%d-%H%M%S-alone")) if folder is None else path_of(folder)
+    if any(path.glob("*/journal")):
+        raise ValueError(f"{path} already has the runs of a baseline, and run_alone() cannot resume; name another folder")
+    if isinstance(job, Mapping):
+        job = {key: value for key, value in job.items() if key != "parties"}
     for name, party in _each_party(parties, trainer):
         with _restoring_state(party) if trainer is not None else contextlib.nullcontext():
             results[name] = run({name: party}, job, folder=path / name, options=options, ignore_warnings=ignored, **settings)

@@ -34,7 +34,16 @@ def test_parties_that_share_a_module_each_equal_a_plain_loop_from_the_same_start
         assert result.model["0.weight"] == pytest.approx(alone[0].weight.detach().numpy(), abs=1e-6)
 
 
-@pytest.mark.parametrize("arguments", [{"parties": 3}, {"parties": ["a.csv"]}, {"parties": [Stepper(0)], "resume": True}])
-def test_tables_and_a_resume_are_refused(arguments):
+@pytest.mark.parametrize("arguments", [
+    {"parties": 3}, {"parties": ["a.csv"]}, {"resume": True}, {"executor": object()}, {"job": {"epsilon": 3}}, {"spares": 2}])
+def test_arguments_that_do_not_apply_are_refused(arguments):
     with pytest.raises(ValueError, match="run_alone"):
-        demofl.run_alone(**arguments, folder="alone")
+        demofl.run_alone(**{"parties": [Stepper(0)], **arguments}, folder="alone")
+
+
+def test_the_federations_job_runs_once_in_a_folder():
+    arguments = dict(job={"parties": 6, "rounds": 1}, folder="alone", progress=False)
+
+    assert list(demofl.run_alone([Stepper(0)], **arguments)) == ["node-001"]
+    with pytest.raises(ValueError, match="already has the runs of a baseline"):
+        demofl.run_alone([Stepper(0)], **arguments)
