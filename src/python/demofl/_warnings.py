@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import contextvars
 import dataclasses
+import functools
 import os
 import sys
 import threading
@@ -248,6 +249,6 @@ def _users_line() -> Tuple[str, int, Dict[str, Any]]:
     package = os.path.dirname(__file__) + os.sep
     for frame, line in traceback.walk_stack(sys._getframe()):
         file = frame.f_code.co_filename
-        if not file.startswith(package) and file != contextlib.__file__:
+        if not file.startswith(package) and file not in (contextlib.__file__, functools.__file__):
             return file, line, frame.f_globals
     return "demofl", 0, {}

@@ -122,6 +122,17 @@ def test_the_best_model_warns_if_it_was_chosen_among_unlike_figures(tmp_path, wa
     assert warned() == ("Unlike figures." if subject == "best" else "")
 
 
+def test_the_best_models_warning_points_to_the_line_that_reads_it(tmp_path):
+    note = {"code": "ranked-by-sample", "subject": "best", "text": "Unlike figures.", "severity": "note", "audience": "analyst"}
+    (tmp_path / "report.json").write_text(json.dumps({"diagnostics": [note]}))
+    demofl.safetensors.save(tmp_path / "best.safetensors", {"w": [1.0]})
+
+    with pytest.warns(demofl.RunWarning) as issued:
+        demofl.Result(tmp_path).best
+
+    assert [warning.filename for warning in issued] == [__file__]
+
+
 @pytest.mark.parametrize("best_round", [0, 3])
 def test_a_start_file_of_a_results_arrays_says_whether_they_are_trained(tmp_path, best_round):
     (tmp_path / "report.json").write_text(json.dumps({"bestRound": best_round}))
