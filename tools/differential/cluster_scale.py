@@ -18,7 +18,7 @@ import cluster_demofl
 import numpy as np
 from cluster_demofl import Run
 from cluster_task import Size
-from ray_cluster import SETTINGS, cluster
+from ray_cluster import cluster
 
 from demofl.ray import RayExecutor
 
@@ -74,8 +74,6 @@ def load_flower(folder: str) -> Callable[[Size], float]:
     """Runs before the cluster starts, whose workers inherit the path and the settings."""
     if not os.path.isdir(os.path.join(folder, "flwr")):
         sys.exit(f"DEMOFL_FLOWER names no folder with Flower's package flwr: {folder}")
-    # Flower imports Ray, which reads its settings then.
-    os.environ.update(SETTINGS)
     os.environ.update(FLOWER_SETTINGS)
     sys.path.append(os.path.abspath(folder))
     warnings.filterwarnings("ignore", PROTOBUF_WARNING)

@@ -7,11 +7,14 @@ import os
 SETTINGS = {"RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER": "0", "RAY_USAGE_STATS_ENABLED": "0", "RAY_ACCEL_ENV_VAR_OVERRIDE_ON_ZERO": "0"}
 STORE_BYTES = 500_000_000
 
+# Ray reads them when it is first imported.
+os.environ.update(SETTINGS)
+
 
 @contextlib.contextmanager
 def cluster(nodes, path, gpus=0):
     """Gives the module ``ray``, connected to a head that computes nothing and to worker nodes of one CPU each. GPUs are only counted."""
-    os.environ.update(SETTINGS, PYTHONPATH=os.pathsep.join(path))
+    os.environ["PYTHONPATH"] = os.pathsep.join(path)
     import ray
     from ray.cluster_utils import Cluster
 

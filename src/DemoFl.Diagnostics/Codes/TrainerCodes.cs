@@ -329,6 +329,13 @@ internal static class TrainerCodes
         "Create it with the start method `spawn`."
     );
 
+    public static readonly DiagnosticCode ExecutorLacksResources = new(
+        "executor-lacks-resources",
+        Operator,
+        "No machine of the Ray cluster has the CPUs and GPUs that a call reserves, so a run waits until one joins.",
+        "Lower `num_cpus` or `num_gpus`, or ignore this warning if the cluster adds machines on demand."
+    );
+
     public static readonly DiagnosticCode StrategyStateLost = new(
         "strategy-state-lost",
         Analyst,

@@ -108,6 +108,7 @@ CODES = {
     "example-gradient-not-finite": ("warning", "owner"),
     "example-weights-cancel": ("warning", "owner"),
     "executor-forks": ("warning", "operator"),
+    "executor-lacks-resources": ("warning", "operator"),
     "executor-trained-copy": ("warning", "owner"),
     "exposed-by-jobs": ("warning", "owner"),
     "factor-order-differs": ("warning", "analyst"),

@@ -11,6 +11,7 @@ from typing import Any, Callable, Dict, NamedTuple, OrderedDict, Set
 import numpy as np
 
 from ._local.parcels import Parcel
+from ._warnings import warn
 
 # The function of trainer=, this round's model, and the previous one for a late evaluation.
 _STORED_PARCELS = 3
@@ -38,9 +39,15 @@ class RayExecutor(futures.Executor):
         self._stored: OrderedDict[str, Any] = collections.OrderedDict()
         self._pending: Set[futures.Future[Any]] = set()
         self._is_shut_down = False
+        machines = [node["Resources"] for node in self._ray.nodes() if node["Alive"]]
+        if not any(machine.get("CPU", 0) >= num_cpus and machine.get("GPU", 0) >= num_gpus for machine in machines):
+            warn(
+                "executor-lacks-resources", "",
+                f"No machine of the Ray cluster has the resources for num_cpus={num_cpus:g} and num_gpus={num_gpus:g}, so a run waits "
+                "until one joins. Lower them, unless the cluster adds machines on demand.")
 
     def submit(self, function: Callable[..., Any], /, *arguments: Any, **keywords: Any) -> futures.Future[Any]:
-        """Starts a task. Cancelling the future interrupts it."""
+        """Starts a task. Cancelling the future ends its worker, which Ray replaces."""
         future: futures.Future[Any] = futures.Future()
         with self._lock:
             if self._is_shut_down:
@@ -55,7 +62,7 @@ class RayExecutor(futures.Executor):
         return future
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
-        """Frees what the executor has stored on the cluster. The connection to Ray stays open."""
+        """Frees what the executor has put into Ray's object store. The connection to Ray stays open, and workers keep their function."""
         with self._lock:
             self._is_shut_down = True
             self._stored.clear()
@@ -79,7 +86,7 @@ class RayExecutor(futures.Executor):
         with self._lock:
             self._pending.discard(future)
         if future.cancelled() and self._ray.is_initialized():
-            self._ray.cancel(task)
+            self._ray.cancel(task, force=True)  # an interrupt would not reach a blocking call
 
 
 class _Label(NamedTuple):

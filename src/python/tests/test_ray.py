@@ -4,6 +4,7 @@ import importlib.util
 import os
 import signal
 import sys
+import time
 
 import pytest
 
@@ -17,6 +18,8 @@ from scaffold_reference import scaffold  # noqa: E402
 
 import demofl  # noqa: E402
 from demofl.ray import RayExecutor  # noqa: E402
+
+pytestmark = pytest.mark.filterwarnings("error:No machine of the Ray cluster")
 
 SETTINGS = dict(rounds=3, lr=scaffold.RATE, batch=20, seed=1, progress=False, heartbeat="30s")
 PARTIES = 4
@@ -113,9 +116,27 @@ def test_a_call_reserves_its_share_of_a_gpu_and_keeps_its_worker(ray):
     assert len({process for _, process in answers}) < len(answers)
 
 
-def test_a_cancelled_call_frees_its_worker(ray):
+@pytest.mark.parametrize("resources", [{"num_cpus": 2}, {"num_gpus": 2}])
+def test_resources_that_no_machine_has_get_a_warning(ray, resources):
+    with pytest.warns(demofl.RunWarning, match="waits until one joins") as warned:
+        RayExecutor(**resources)
+
+    assert [warning.message.code for warning in warned] == ["executor-lacks-resources"]
+
+
+def test_a_cancelled_call_frees_its_worker(ray, tmp_path):
+    def block(pipe):
+        with open(pipe, "w"):
+            pass
+        time.sleep(3600)
+
+    pipes = [tmp_path / "first", tmp_path / "second"]
     with RayExecutor() as executor:
-        endless = [executor.submit(signal.pause) for _ in range(2)]
+        endless = []
+        for pipe in pipes:
+            os.mkfifo(pipe)
+            endless.append(executor.submit(block, pipe))
+            pipe.read_text()  # returns once the call has begun
         waiting = executor.submit(int, "7", base=10)
         assert all(future.cancel() for future in endless)
         assert waiting.result(timeout=120) == 7
