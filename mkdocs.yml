@@ -76,6 +76,7 @@ nav:
       - operate/market.md
   - Operate:
       - operate/data-owners.md
+      - operate/hardware.md
       - operate/running-code.md
       - operate/server.md
       - operate/configuration.md
