@@ -36,7 +36,7 @@ public sealed partial record PeerList(string Run, ImmutableArray<Peer> Members)
     }
 
     /// <summary>The members as nodes of a federation. Only of a list without <see cref="Errors"/>.</summary>
-    public Roster Roster => Members.Aggregate(Roster.Empty, (roster, m) => roster.With(new RosterEntry(m.Name, m.PublicKey)));
+    public Roster Roster => Roster.Empty.WithAll(Members.Select(m => new RosterEntry(m.Name, m.PublicKey)));
 
     /// <summary>What a member is called.</summary>
     public string NameOf(NodeId member) => Members.First(m => m.Id == member).Name;

@@ -86,6 +86,28 @@ public sealed class RosterTests
     }
 
     [Fact]
+    public void WithAll_SitesAndASpare_AppendsThemToACopy()
+    {
+        RosterEntry[] entries = [new("hub", Hub, true), new("alice", Alice), new("bob", Bob) { IsSpare = true }];
+        var first = Roster.Empty.With(entries[0]);
+
+        var roster = first.WithAll(entries[1..]);
+
+        Assert.Equal(entries, roster.Entries);
+        Assert.Equal([entries[2]], roster.Spares);
+        Assert.Equal([entries[2]], Roster.Parse(roster.Format()).Spares);
+        Assert.Single(first.Entries);
+    }
+
+    [Fact]
+    public void WithAll_TwoNewEntriesWithOneKey_Throws()
+    {
+        var refusal = Assert.Throws<ArgumentException>(() => Roster.Empty.WithAll([new("alice", Alice), new("bob", Alice)]));
+
+        Assert.Contains("as 'alice'", refusal.Message);
+    }
+
+    [Fact]
     public void Load_FileOfAWindowsEditorOrShell_IsRead()
     {
         using var folder = new TemporaryFolder();

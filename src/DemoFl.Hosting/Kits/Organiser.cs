@@ -29,7 +29,7 @@ internal sealed class Organiser
         _requests = [.. _file.Participants.Select(participant => RequestOf(participant.Key, participant.Value))];
         var members = _requests.Where(r => r.Key is not null).Select(r => r.ToEntry());
         var people = _requests.Where(r => r.TokenHash is not null);
-        _content = new RosterContent(_file.Name, members.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)))
+        _content = new RosterContent(_file.Name, Roster.Empty.WithAll(members))
         {
             Servers = _file.Servers,
             Candidates = _file.Candidates,

@@ -51,11 +51,11 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             File.WriteAllText(PolicyFile, Policy);
         }
 
-        var roster = Roster.Empty;
+        List<RosterEntry> entries = [];
         foreach (string server in servers)
         {
             using var key = IdentityKey.LoadOrCreate(KeyFileOf(server));
-            roster = roster.With(new RosterEntry(server, key.PublicKey, IsServer: true));
+            entries.Add(new RosterEntry(server, key.PublicKey, IsServer: true));
         }
 
         string[] names = [.. Enumerable.Range(0, job.Processes).SelectMany(NamesOf)];
@@ -63,9 +63,10 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         foreach (string name in names.Concat(Spares))
         {
             using var key = IdentityKey.LoadOrCreate(NodeKeyFileOf(name));
-            roster = roster.With(new RosterEntry(name, key.PublicKey) { IsSpare = Spares.Contains(name) });
+            entries.Add(new RosterEntry(name, key.PublicKey) { IsSpare = Spares.Contains(name) });
         }
 
+        var roster = Roster.Empty.WithAll(entries);
         roster.Save(RosterFile);
         return NodeNames.Of(roster);
     }

@@ -20,15 +20,17 @@ public sealed class Roster
     /// <summary>The largest roster file, in bytes.</summary>
     public const int MaxFileSize = 16 * 1024 * 1024;
 
-    private readonly RosterEntry[] _entries;
-    private readonly Dictionary<string, RosterEntry> _byName;
-    private readonly Dictionary<string, RosterEntry> _byKey;
+    private readonly List<RosterEntry> _entries = [];
+    private readonly List<RosterEntry> _spares = [];
+    private readonly Dictionary<string, RosterEntry> _byName = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RosterEntry> _byKey = new(StringComparer.Ordinal);
 
-    private Roster(RosterEntry[] entries)
+    private Roster(IEnumerable<RosterEntry> entries)
     {
-        _entries = entries;
-        _byName = entries.ToDictionary(entry => entry.Name, StringComparer.Ordinal);
-        _byKey = entries.ToDictionary(entry => KeyOf(entry.PublicKey.Span), StringComparer.Ordinal);
+        foreach (var entry in entries)
+        {
+            Add(entry);
+        }
     }
 
     /// <summary>The roster without entries.</summary>
@@ -36,6 +38,9 @@ public sealed class Roster
 
     /// <summary>The entries, in the order of the file.</summary>
     public IReadOnlyList<RosterEntry> Entries => _entries;
+
+    /// <summary>The nodes without data, in the order of the file.</summary>
+    public IReadOnlyList<RosterEntry> Spares => _spares;
 
     /// <summary>Loads a roster file: UTF-8, or UTF-16 with its mark.</summary>
     /// <exception cref="IdentityFileException">The file is missing, too large or malformed; the message names the lines.</exception>
@@ -62,17 +67,20 @@ public sealed class Roster
 
     /// <summary>The roster with one more entry at its end.</summary>
     /// <exception cref="ArgumentException">The entry is malformed, its name or key is there already, or the roster is full.</exception>
-    public Roster With(RosterEntry entry)
+    public Roster With(RosterEntry entry) => WithAll([entry]);
+
+    /// <summary>The roster with these entries at its end. It copies the roster only once.</summary>
+    /// <exception cref="ArgumentException">An entry is malformed, its name or key is there already, or the roster is full.</exception>
+    public Roster WithAll(IEnumerable<RosterEntry> entries)
     {
-        string? complaint =
-            RosterText.Complaint(entry)
-            ?? (_byName.ContainsKey(entry.Name) ? $"the name '{entry.Name}' is in the roster already"
-            : Find(entry.PublicKey.Span) is { } owner ? $"the key is in the roster already, as '{owner.Name}'"
-            : _entries.Length == MaxEntries ? $"the roster is full ({MaxEntries} entries)"
-            : null);
-        return complaint is null
-            ? new Roster([.. _entries, entry])
-            : throw new ArgumentException($"Cannot add to the roster: {complaint}.", nameof(entry)).DueToInput();
+        var longer = new Roster(_entries);
+        foreach (var entry in entries)
+        {
+            longer.RequireRoomFor(entry);
+            longer.Add(entry);
+        }
+
+        return longer;
     }
 
     /// <summary>Parses a roster file, and names the file in the error.</summary>
@@ -89,8 +97,34 @@ public sealed class Roster
     }
 
     /// <summary>A roster of entries that are well-formed and of which no two share a name or a key.</summary>
-    internal static Roster Of(IEnumerable<RosterEntry> entries) => new([.. entries]);
+    internal static Roster Of(IEnumerable<RosterEntry> entries) => new(entries);
 
     /// <summary>What a key is found by.</summary>
     internal static string KeyOf(ReadOnlySpan<byte> publicKey) => Convert.ToHexString(publicKey);
+
+    private void RequireRoomFor(RosterEntry entry)
+    {
+        string? complaint =
+            RosterText.Complaint(entry)
+            ?? (_byName.ContainsKey(entry.Name) ? $"the name '{entry.Name}' is in the roster already"
+            : Find(entry.PublicKey.Span) is { } owner ? $"the key is in the roster already, as '{owner.Name}'"
+            : _entries.Count == MaxEntries ? $"the roster is full ({MaxEntries} entries)"
+            : null);
+        if (complaint is not null)
+        {
+            throw new ArgumentException($"Cannot add to the roster: {complaint}.", nameof(entry)).DueToInput();
+        }
+    }
+
+    /// <summary>Only for a roster that no caller has yet.</summary>
+    private void Add(RosterEntry entry)
+    {
+        _entries.Add(entry);
+        _byName.Add(entry.Name, entry);
+        _byKey.Add(KeyOf(entry.PublicKey.Span), entry);
+        if (entry.IsSpare)
+        {
+            _spares.Add(entry);
+        }
+    }
 }

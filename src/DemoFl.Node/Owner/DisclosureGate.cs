@@ -243,8 +243,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>A spare would count towards k_min and hide nobody. Only a roster fixes that role.</summary>
     private RosterEntry? SpareAmongParties(RoundOrder order) =>
-        (Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry =>
-            entry.IsSpare && order.Participants.Contains(new NodeId(Hash256.Of(entry.PublicKey.Span)))
+        (Trust as RosterTrust)?.Roster.Spares.FirstOrDefault(spare =>
+            order.Participants.Contains(new NodeId(Hash256.Of(spare.PublicKey.Span)))
         );
 
     private PartyRefusal? OutsideProject(RoundOrder order) =>
