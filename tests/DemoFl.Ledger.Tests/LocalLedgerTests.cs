@@ -1,3 +1,4 @@
+using DemoFl.Identity;
 using DemoFl.Protocol;
 
 namespace DemoFl.Ledger.Tests;
@@ -33,6 +34,20 @@ public sealed class LocalLedgerTests
         using var made = new SyntheticLedger(holders: 4, byzantine: 3);
         var error = await Assert.ThrowsAsync<LedgerBrokenException>(() => made.WriteAsync(3));
         Assert.Contains("its model does not match the one recomputed from its vectors", error.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>No block needs a computing node's vector or vote, so the others could leave it behind.</summary>
+    [Fact]
+    public async Task Run_SlowComputingNode_KeepsUpAndWritesItsBlock()
+    {
+        using var made = new SyntheticLedger(holders: 6);
+        var start = LedgerStart.Of(made.Terms with { ComputingNodes = [5] });
+        var holders = made.Holders.SetItem(5, new SlowHolder(5, made.KeyOf(5)));
+        var seen = new SyntheticLedger.Seen();
+
+        await LocalLedger.RunAsync(start, holders, blocks: 6, seen, CancellationToken.None);
+
+        Assert.Equal([0, 1, 2, 3, 4, 5], seen.Blocks.Select(b => b.Block.Head.Writer));
     }
 
     [Fact]
@@ -79,5 +94,21 @@ public sealed class LocalLedgerTests
     {
         using var made = new SyntheticLedger(epsilon: 0.3);
         Assert.Equal([0.3, 0.6, 0.9], (await made.WriteAsync(3)).Blocks.Select(b => Math.Round(b.State.Spent!.Value, 9)));
+    }
+
+    /// <summary>Takes as long to validate its first block as the others need for many.</summary>
+    private sealed class SlowHolder(int place, IdentityKey key) : Holder(place, key, SyntheticLedger.ExamplesOf(place, 1))
+    {
+        private int _blocks;
+
+        public override bool Accepts(string? objection)
+        {
+            if (Interlocked.Increment(ref _blocks) == 1)
+            {
+                Thread.Sleep(TimeSpan.FromSeconds(2));
+            }
+
+            return base.Accepts(objection);
+        }
     }
 }

@@ -170,6 +170,16 @@ public sealed class LedgerNode
         int generation = _generation;
         RunInBackground(async stop =>
         {
+            foreach (var party in _settings.InStepWith)
+            {
+                await party.WaitForHeightAsync(state.Height, stop);
+            }
+
+            if (_generation != generation)
+            {
+                return null;
+            }
+
             await foreach (var own in _own.MakeAsync(state, () => _generation != generation, stop))
             {
                 _vectors.Own(state.Last, own);
@@ -180,6 +190,15 @@ public sealed class LedgerNode
             return null;
         });
         Count(state.Last);
+    }
+
+    private async Task WaitForHeightAsync(long height, CancellationToken stop)
+    {
+        // The signal is read before the height, so that a block between the two reads is not missed.
+        for (var moved = _moved; _chain.State.Height < height; moved = _moved)
+        {
+            await moved.Task.WaitAsync(stop);
+        }
     }
 
     private void Count(Hash256 last)

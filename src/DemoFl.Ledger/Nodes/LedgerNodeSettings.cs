@@ -49,6 +49,12 @@ public sealed record LedgerNodeSettings
     /// <summary>Ends the ledger before the target height; may be null.</summary>
     internal StopCriterion? Stop { get; init; }
 
+    /// <summary>
+    /// The parties that share <see cref="Judge"/> and <see cref="Memory"/>. Those keep only the latest blocks, so nobody may fall behind:
+    /// this party makes its next vector only when all of them have its last block.
+    /// </summary>
+    internal IReadOnlyList<LedgerNode> InStepWith { get; init; } = [];
+
     internal bool EndsAt(LedgerState state) => state.Height >= Blocks || Stop?.ReasonAt(state) is not null;
 }
 

@@ -53,6 +53,7 @@ public static class LocalLedger
                         Ways = new InProcessLedgerTransport(nodes, holder.Place),
                         Memory = memory,
                         Judge = judge,
+                        InStepWith = nodes,
                         Blocks = blocks,
                         Stop = stop,
                         Observer = seen,
