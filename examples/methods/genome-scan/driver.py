@@ -20,7 +20,7 @@ TERMS = len(COVARIATES) + 2
 
 
 def open_biobanks(profile: List[str], variants: int) -> demofl.Sites:
-    numbers = MAX_STEPS * (1 + variants * (1 + TERMS + TERMS * (TERMS + 1) // 2))
+    numbers = MAX_STEPS * (2 + variants * (1 + TERMS + TERMS * (TERMS + 1) // 2))
     job: Dict[str, Any] = {"sample": "data/sample", "purpose": "Variants of the disease", "max_calls": MAX_STEPS, "max_numbers": numbers}
     if profile:
         return demofl.connect(profile=profile[0]).open("sites", sites=BIOBANKS, **job)
@@ -44,6 +44,8 @@ def scan(sites: Any, variants: pd.DataFrame) -> pd.DataFrame:
     for steps in range(MAX_STEPS):
         asked = variants.iloc[active][["id", "effect", "other"]].reset_index(drop=True)
         total = sites.newton(variants=asked, covariates=COVARIATES, beta=beta[active])
+        if total["sites_without_persons"] > 0:
+            sys.exit("At a biobank, nobody has a status of 1 or 2 and covariates. Do its data.fam and data.cov have the same identifiers?")
         if steps == 0 and total["sites_without_variants"] > 0:
             sys.exit("A biobank has none of the listed variants. Does its data.bim name them and their alleles as the list does?")
         persons[active] = total["persons"][:, 0]

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Iterable, List, Sequence, Set
 
 EXAMPLES = Path(__file__).resolve().parents[3] / "examples" / "methods"
-MAX_SITE_LINES = 40
 
 _BIOCONDUCTOR = ["ALL", "limma", "snpStats"]
 _R_DRIVER = ["jsonlite", "processx"]

@@ -12,7 +12,7 @@ import time
 from pathlib import Path
 from typing import List
 
-from catalogue import MAX_SITE_LINES, Method
+from catalogue import Method
 
 HEADER = [
     "| Method | Sites | Calls | Up | Down | In calls | In all | Reference | Its time | Largest difference |",
@@ -38,9 +38,6 @@ class Cost:
 
 class Trial:
     def __init__(self, method: Method, folder: Path, on_service: bool) -> None:
-        lines = len((method.folder / method.site_code).read_text().splitlines())
-        if lines > MAX_SITE_LINES:
-            raise Failure(f"{method.site_code} has {lines} lines, and an owner should have to read at most {MAX_SITE_LINES}.")
         self.method = method
         self.folder = folder
         self._on_service = on_service

@@ -36,23 +36,27 @@ def scan(folder, ages, **files):
     return newton_at(folder, ages, **files)(VARIANTS, ["age"], np.zeros((1, 3)))["persons"].item()
 
 
+@pytest.mark.parametrize("method", sorted(path.parent for path in METHODS.glob("*/run")), ids=lambda method: method.name)
+def test_an_owner_has_to_read_at_most_forty_lines(method):
+    [code] = [*method.glob("sites/sites.*"), *method.glob("Functions.cs")]
+    assert len(code.read_text().splitlines()) <= 40
+
+
 @pytest.mark.parametrize("header, person", [("#FID\tIID", "f p{}"), ("#IID", "p{}")])
 def test_the_scan_reads_the_headers_of_plink_2(tmp_path, header, person):
     assert scan(tmp_path, [50, 55, 60], header=header, person=person) == 3
 
 
-def test_the_scan_fails_at_a_site_whose_persons_have_other_identifiers(tmp_path):
-    with pytest.raises(ValueError, match="the same identifiers"):
-        scan(tmp_path, [50, 55, 60, 70], person="0 p{}")
-
-
-@pytest.mark.parametrize("variant, outcome", [("rs1", contextlib.nullcontext()), ("1:1:A:G", pytest.raises(SystemExit, match="none of"))])
-def test_the_scan_stops_if_a_site_has_none_of_the_variants(tmp_path, variant, outcome):
+@pytest.mark.parametrize("files, outcome", [
+    ({}, contextlib.nullcontext()),
+    ({"variant": "1:1:A:G"}, pytest.raises(SystemExit, match="none of")),
+    ({"person": "0 p{}"}, pytest.raises(SystemExit, match="the same identifiers"))])
+def test_the_scan_stops_if_a_site_matches_no_variant_or_no_person(tmp_path, files, outcome):
     pytest.importorskip("matplotlib")
     scan_all = runpy.run_path(str(METHODS / "genome-scan/driver.py"))["scan"]
     scan_all.__globals__["COVARIATES"] = ["age"]
     with outcome:
-        scan_all(types.SimpleNamespace(newton=newton_at(tmp_path, [50, 55, 60, 70], variant=variant)), VARIANTS)
+        scan_all(types.SimpleNamespace(newton=newton_at(tmp_path, [50, 55, 60, 70], **files)), VARIANTS)
 
 
 def test_the_scan_leaves_out_a_covariate_of_minus_nine(tmp_path):

@@ -13,16 +13,10 @@ COPIES_IN_BYTE = COPIES[:, np.arange(256)[:, None] >> [0, 2, 4, 6] & 3]
 def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarray) -> dict:
     """``variants`` has the columns id, effect and other. ``beta`` has a row for each: the intercept, the covariates, the variant."""
     persons = pd.read_csv(f"{folder}/data.fam", sep=r"\s+", names=["FID", "IID", "father", "mother", "sex", "status"], dtype=str)
-    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype=dict.fromkeys(["FID", "IID", "#FID", "#IID"], str))
-    recorded = recorded.rename(columns={"#FID": "FID", "#IID": "IID"})  # PLINK 2's header, which may lack the family
-    keys = [key for key in ("FID", "IID") if key in recorded]
-    matched = persons[keys].merge(recorded, how="left", on=keys, validate="one_to_one")
-    x = np.c_[np.ones(len(persons)), matched[covariates].replace(-9, np.nan)]
-    is_complete = persons["status"].isin(["1", "2"]).to_numpy() & ~np.isnan(x).any(axis=1)
-    if not is_complete.any():
-        raise ValueError("Nobody in data.fam has a status of 1 or 2 and covariates in data.cov. Do both files have the same identifiers?")
-    y = (persons["status"] == "2").to_numpy()
-    x = np.nan_to_num(x)
+    recorded = pd.read_csv(f"{folder}/data.cov", sep=r"\s+", dtype=str).rename(columns={"#FID": "FID", "#IID": "IID"})
+    values = persons[["FID", "IID"]].merge(recorded, how="left", validate="one_to_one")[covariates].astype(float).replace(-9, np.nan)
+    is_complete = (persons["status"].isin(["1", "2"]) & values.notna().all(axis=1)).to_numpy()
+    x = np.c_[np.ones(len(persons)), values.fillna(0)]
     products = np.column_stack([x[:, i] * x[:, j] for i, j in zip(*np.tril_indices(x.shape[1]))])
 
     bim = pd.read_csv(f"{folder}/data.bim", sep=r"\s+", names=["chromosome", "id", "cm", "position", "a1", "a2"], dtype=str)
@@ -39,8 +33,8 @@ def newton(folder: str, variants: pd.DataFrame, covariates: list, beta: np.ndarr
         is_used = is_complete & ~np.isnan(g)
         g = np.where(is_used, g, 0)
         p = 1 / (1 + np.exp(-(beta[block, :-1] @ x.T + beta[block, -1:] * g)))
-        r = is_used * (y - p)
+        r = is_used * ((persons["status"] == "2").to_numpy() - p)
         w = is_used * p * (1 - p)
         sums.append(np.c_[is_used.sum(axis=1), r @ x, (r * g).sum(axis=1), w @ products, (w * g) @ x, (w * g * g).sum(axis=1)])
     totals = dict(zip(["persons", "score", "information"], np.hsplit(np.vstack(sums), [1, 1 + beta.shape[1]])))
-    return {**totals, "sites_without_variants": int((coding == 2).all())}
+    return {**totals, "sites_without_persons": int(not is_complete.any()), "sites_without_variants": int((coding == 2).all())}
