@@ -16,7 +16,7 @@ internal static class FunctionsDeclaration
         Server =
             "each call's function and arguments; the exact totals of a summed function, and for each array of floats the number of sites "
             + "at which rounding lost precision; each site's table from a released function; and the site and the kind of any fault",
-        Parties = "each call's function, arguments and layout, and none of its totals",
+        Parties = "each call's function, arguments and form of the result, and none of its totals",
         Result = "anything that follows from those totals and tables",
         Caveat = $"Each owner approves the code and the job. {Unprotected}",
         Finding = new RequestFinding(
