@@ -11,7 +11,7 @@ internal sealed class KeySetupExperiment(Workshop workshop, KeySetupSweep sweep)
         $"computation and messages of the key agreement against {sweep.Counts}, with {sweep.Fixed} (DemoFL figs. 6, 7; SOFL fig. 4)"
     )
 {
-    private const int Repetitions = 5;
+    private const int Repetitions = 21;
     private const ulong Seed = 1;
 
     public override Task RunAsync(CancellationToken cancellation)

@@ -72,7 +72,6 @@ internal sealed class RoundTimeExperiment(Workshop workshop)
                 Parties,
                 Repetitions,
                 Environment.ProcessorCount,
-                Machine.LoadAverage(),
                 [.. Settings.Select(s => TimesOf(s.Name, s.Leaders, phases[s.Name]))]
             )
         );
@@ -131,11 +130,7 @@ internal sealed class RoundTimeExperiment(Workshop workshop)
             );
         }
 
-        string busy =
-            measured.Load > 2 * measured.Cores
-                ? $" The machine was busy with other work (load average {measured.Load:0} on {measured.Cores} cores): read proportions, not times."
-                : "";
-        return $"{table}\nSeconds; medians of {measured.Parties} parties in {measured.Rounds} runs of one round, after one that does not count; the settings took turns.{busy}";
+        return $"{table}\nSeconds; medians of {measured.Parties} parties in {measured.Rounds} runs of one round, after one that does not count; the settings took turns.";
     }
 
     private static RoundTimes TimesOf(string setting, int leaders, List<double[]> phases)

@@ -17,6 +17,5 @@ internal sealed record RoundTimes(
 /// <param name="Parties">Parties, each in every round.</param>
 /// <param name="Rounds">Rounds measured for each setting, each after one that is not.</param>
 /// <param name="Cores">Cores of the machine, which all parties and the server share.</param>
-/// <param name="Load">The machine's load average when it was done, where the system tells: far above the cores, other work was in the way.</param>
 /// <param name="Settings">One entry a setting.</param>
-internal sealed record RoundTimeRecord(int Parties, int Rounds, int Cores, double? Load, IReadOnlyList<RoundTimes> Settings);
+internal sealed record RoundTimeRecord(int Parties, int Rounds, int Cores, IReadOnlyList<RoundTimes> Settings);
