@@ -31,16 +31,17 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
             record.Sites.UnionWith(run.Contacts.Values);
             var state = turn.Look(run, sites);
 
-            // The last turn's account stands until this turn has its own, or has opened a round.
-            if (state.Wait is not null || state.HasAdvanced || state.Idle is not null)
-            {
-                await PublishAsync(record, state.Wait);
-            }
-
+            // This comes before the wait is published, from which clients would conclude that the job stays queued.
             if (state.Refusal is { } refusal)
             {
                 run.Stop(TimeSpan.Zero);
                 return new TurnEnd(JobState.Failed, refusal);
+            }
+
+            // The last turn's account stands until this turn has its own, or has opened a round.
+            if (state.Wait is not null || state.HasAdvanced || state.Idle is not null)
+            {
+                await PublishAsync(record, state.Wait);
             }
 
             var queued = Array.FindAll(store.All, job => job.State == JobState.Waiting);

@@ -117,7 +117,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         return (await client.SubmitAsync(JobFile.Read(null, project.Set), "job")).Number;
     }
 
-    public Task<JobEntry> EndOfAsync(uint job) => Connect(_stop.Token).FollowAsync(job, endsAtRefusal: false, (_, _) => { });
+    public Task<JobEntry> EndOfAsync(uint job, Action<string>? showLine = null) =>
+        Connect(_stop.Token).FollowAsync(job, endsAtRefusal: false, (_, line) => showLine?.Invoke(line));
 
     /// <summary>The result of a job that must succeed.</summary>
     public async Task<string> ResultAsync(uint number)

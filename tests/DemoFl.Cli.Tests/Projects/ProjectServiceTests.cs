@@ -363,6 +363,22 @@ public sealed class ProjectServiceTests
         Assert.Empty(service.RequestsAt("north"));
     }
 
+    /// <summary>Clients take a wait for the promise that the job stays queued.</summary>
+    [Fact]
+    public async Task Question_RefusedForGood_FailsWithoutAnnouncingAWait()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await Task.WhenAll(service.Sites.Select(site => service.StewardAsync(site, "--set", "columns=age")));
+        var lines = new List<string>();
+
+        var job = await service.EndOfAsync(await service.SubmitAsync(Doses), lines.Add);
+
+        Assert.Contains("does not have the column 'dose'", job.Reason, StringComparison.Ordinal);
+        var waits = lines.Where(line => line.Contains("\"waiting\"", StringComparison.Ordinal));
+        Assert.DoesNotContain(waits, line => line.Contains("refused: ", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Proposal_OneOwnerDenies_EndsOnceTheOthersHaveDecided()
     {
