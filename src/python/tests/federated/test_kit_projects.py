@@ -5,6 +5,7 @@ import datetime
 import re
 import shutil
 import socket
+import subprocess
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +14,7 @@ import numpy as np
 import pandas as pd
 import pytest
 from test_project_session import Owner, issue_kits
-from test_workspaces import SCHEMA, write_table
+from test_workspaces import ROOT, SCHEMA, write_table
 
 import demofl
 from demofl._command.program import command
@@ -122,7 +123,9 @@ def with_mounts_of(unit):
     assert "ProtectSystem=strict" in text and "PrivateTmp=yes" in text
     writable = re.search('^ReadWritePaths="(.*)"$', text, re.MULTILINE)[1]
     mounts = ["--ro-bind", "/", "/", "--bind", "/proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp", "--bind", writable, writable]
-    return ["bwrap", *mounts, "--unsetenv", "TMPDIR", "--die-with-parent"]
+    # A release tests a clone in the temporary folder, which the private one would hide.
+    program = ["--ro-bind", ROOT, ROOT]
+    return ["bwrap", *mounts, *program, "--unsetenv", "TMPDIR", "--die-with-parent"]
 
 
 @pytest.fixture(scope="module")
@@ -148,6 +151,7 @@ def sites(tmp_path_factory, command_host):
             with (folder / site / "node.yaml").open("a") as config:
                 config.write(f'dataset: {{omop: "service:warehouse.yaml"}}\ncode-python: {sys.executable}\n')
             mounts = with_mounts_of(folder / site / f"demofl-{site}.service")
+            subprocess.run([*mounts, *command(), "--version"], check=True)
             service.start(site, [*mounts, *command(), "node", f"--config={folder / site}/node.yaml", *FOLLOW])
         print(service.run("doctor", "--config=north/node.yaml"))
         yield Sites(service, databases)
