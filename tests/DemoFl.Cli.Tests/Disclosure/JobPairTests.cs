@@ -204,25 +204,29 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
     )
     {
         var approved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        const string Purpose = "The job that waits";
         bool isLate = false;
-        bool asksAgain = false;
+        OwnerRequest? again = null;
         consortium.Absent = absent;
-        var waiting = consortium.RunAsync(kind, sites, Approves);
+        var waiting = consortium.RunAsync(kind, sites, Approves, $"purpose={Purpose}");
         await Task.WhenAny(approved.Task, waiting);
 
+        // North may ask again before the other job's end has reached this test, and must not approve that along with the other job.
+        consortium.Postponed = Purpose;
         Assert.True(await other(), consortium.Reason);
         int answered = consortium.Answered.Length;
         isLate = true;
+        consortium.Postponed = null;
         consortium.Absent = null;
 
         Assert.False(await waiting);
-        Assert.True(asksAgain, consortium.Reason);
+        Assert.Equal(Purpose, again?.Purpose);
         Assert.Equal(answered, consortium.Answered.Length);
 
         bool Approves(OwnerRequest request)
         {
             approved.TrySetResult();
-            asksAgain = isLate;
+            again = isLate ? request : null;
             return !isLate;
         }
     }

@@ -71,6 +71,9 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     /// <summary>The site whose owner decides nothing, so that the jobs which need that owner wait; or null.</summary>
     public string? Absent { get; set; }
 
+    /// <summary>The purpose of the job whose requests north's owner leaves undecided; or null.</summary>
+    public string? Postponed { get; set; }
+
     /// <summary>Whether north has read its table for a job.</summary>
     public bool IsAsked => AskedQuestion.Read(_folder["north.csv.book"]) is not [];
 
@@ -223,6 +226,11 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
             var requests = ShownRequest.In(_folder[name], new ApprovalPlaces(_folder[name]).All());
             foreach (var pending in requests.Where(request => request.IsPending))
             {
+                if (name == "north" && Postponed is { } purpose && pending.Request.Purpose == purpose)
+                {
+                    continue;
+                }
+
                 if (name == "north" && !approves(pending.Request))
                 {
                     return false;

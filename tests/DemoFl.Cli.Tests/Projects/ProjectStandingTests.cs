@@ -79,7 +79,11 @@ public sealed class ProjectStandingTests
 
         uint job = await service.SubmitAsync(keys);
         string wait = await service.UntilWaitingAsync(job, "it waits for its owner's approval");
-        var request = service.Pending.First(shown => !shown.Place.Name.EndsWith("west.csv", StringComparison.Ordinal));
+
+        // Another site may have filed a request too, but the job learns of its decision only in the next round.
+        var request = service.Pending.First(shown =>
+            wait.Contains(Path.GetFileNameWithoutExtension(shown.Place.Name), StringComparison.Ordinal)
+        );
         string[] line = ["approve", $"{request.Number}", "--show", "--state", request.StateFolder];
         var (_, shown, _) = await ConsoleRun.InvokeAsync(line);
         request.Deny(note: "");
