@@ -45,6 +45,13 @@ public sealed class DoctorTests : FolderTests
         Assert.All(Names.Zip(lines), pair => Assert.Matches($"^(ok  |warn|fail)  {pair.First} ", pair.Second));
     }
 
+    [Theory]
+    [InlineData("it is unknown", "it is unknown. Fix: Correct it.")]
+    [InlineData("it is unknown.", "it is unknown. Fix: Correct it.")]
+    [InlineData("did you mean 'runtimes'?", "did you mean 'runtimes'? Fix: Correct it.")]
+    public void Finding_WithAFix_EndsItsDetailWithOneMark(string detail, string text) =>
+        Assert.Equal($"fail  config    {text}", Finding.Fail("config", detail, "Correct it.").ToString());
+
     [Fact]
     public async Task Loopback_ThisMachine_MakesARealCall()
     {

@@ -77,7 +77,7 @@ internal sealed class DoctorCommand
     private static IEnumerable<Diagnostic> WarningsOf(IEnumerable<Finding> findings) =>
         from finding in findings
         where finding.Verdict == Verdict.Warn
-        group $"{finding.Detail.TrimEnd('.')}. Fix: {finding.Fix}" by (finding.Name, Code: CodeOf(finding)) into check
+        group finding.Text by (finding.Name, Code: CodeOf(finding)) into check
         select check.Key.Code.Of(string.Join(' ', check)).Within(check.Key.Name);
 
     private static DiagnosticCode CodeOf(Finding finding) => finding.IsOptional ? SetupCodes.OptionalToolMissing : SetupCodes.DoctorFinding;

@@ -12,6 +12,9 @@ internal sealed record Finding(string Name, Verdict Verdict, string Detail, stri
     /// <summary>Whether it is about a tool that running DemoFl does not need.</summary>
     public bool IsOptional { get; init; }
 
+    /// <summary>What was found, and then what to do about it.</summary>
+    public string Text => Fix is null ? Detail : $"{Sentence(Detail)} Fix: {Fix}";
+
     public static Finding Ok(string name, string detail) => new(name, Verdict.Ok, detail, null);
 
     public static Finding Warn(string name, string detail, string fix) => new(name, Verdict.Warn, detail, fix);
@@ -23,9 +26,7 @@ internal sealed record Finding(string Name, Verdict Verdict, string Detail, stri
         ["name"] = Name, ["verdict"] = Verdict.ToString().ToLowerInvariant(), ["detail"] = Detail, ["fix"] = Fix,
     };
 
-    public override string ToString()
-    {
-        string line = $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Detail)}";
-        return Fix is null ? line : $"{line.TrimEnd('.')}. Fix: {Fix}";
-    }
+    public override string ToString() => $"{Verdict.ToString().ToLowerInvariant(),-4}  {Name,-8}  {TextTable.Printable(Text)}";
+
+    private static string Sentence(string text) => text.EndsWith('?') ? text : $"{text.TrimEnd('.')}.";
 }
