@@ -84,8 +84,8 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
 
         var finding = new RequestFinding(
             Risk.High,
-            $"The project's rows differ in as few as {close.Min()} persons from rows that it or another project got answers from. "
-                + "Comparing old and new answers exposes their values, unless other sites' data has changed too.",
+            $"The project's rows differ in as few as {Prose.Count(close.Min(), "person")} from rows that it or another project got "
+                + "answers from. Comparing old and new answers exposes their values, unless other sites' data has changed too.",
             "Deny until more persons have changed. If the change was a mistake, put the earlier table back."
         );
         string title = $"The project {project.Terms.Name} on a changed table";

@@ -93,6 +93,7 @@ public sealed class ProjectServiceTests
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
         var request = Assert.Single(service.Pending);
         Assert.Contains("on a changed table", request.Request.Title, StringComparison.Ordinal);
+        Assert.Contains("as few as 1 person from", request.Request.Summary!.Worst.Text, StringComparison.Ordinal);
         request.Approve();
         await service.ResultAsync(job);
     }
