@@ -80,7 +80,8 @@ internal sealed class RoundTimeExperiment(Workshop workshop)
     protected override IEnumerable<(string Name, string Svg)> Draw(RoundTimeRecord measured)
     {
         string subtitle =
-            $"MNIST CNN (1.66 M parameters), {measured.Parties} parties of 600 examples, 5 epochs; one machine, {measured.Cores} cores; medians";
+            $"MNIST CNN (1.66 M parameters), {measured.Parties} parties of 600 examples, 5 epochs; "
+            + $"one machine, {measured.Cores} cores; medians";
         (string, int)[] protocol = [("fetch model", 2), ("encode, announce, mask", 1), ("upload", 3), ("close", 5)];
         yield return (
             Name,
@@ -130,7 +131,8 @@ internal sealed class RoundTimeExperiment(Workshop workshop)
             );
         }
 
-        return $"{table}\nSeconds; medians of {measured.Parties} parties in {measured.Rounds} runs of one round, after one that does not count; the settings took turns.";
+        return $"{table}\nSeconds; medians of {measured.Parties} parties in {measured.Rounds} runs of one round, "
+            + "after one that does not count; the settings took turns.";
     }
 
     private static RoundTimes TimesOf(string setting, int leaders, List<double[]> phases)
