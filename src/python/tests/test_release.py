@@ -204,6 +204,8 @@ def script(path, line):
 
 def test_the_slow_checks_get_the_released_files_and_a_missing_one_is_named(tmp_path, monkeypatch, capfd):
     built = tmp_path / "built"
+    # A release sets it for this very test.
+    monkeypatch.delenv("DEMOFL_PUBLISHED", raising=False)
     script(tmp_path / "scripts/test", 'echo "test $* $DEMOFL_PUBLISHED"')
     monkeypatch.setattr(release, "COMPATIBILITY_CHECK", tmp_path / "check")
 
