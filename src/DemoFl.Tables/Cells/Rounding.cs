@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace DemoFl.Tables;
 
 /// <summary>Comparisons that allow for the rounding of decimal numbers: a unit conversion turns 0.3 into 0.30000000000000004.</summary>
@@ -7,6 +9,8 @@ internal static class Rounding
     private const double FewOperations = 1e-15;
 
     /// <summary>Whether two numbers differ by rounding at most. Integers are exact.</summary>
+    /// <remarks>Vectorised loops call it for every row, and a real call would triple their time.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool AreEqual(double x, double y, double tolerance = FewOperations)
     {
         if (x == y)
