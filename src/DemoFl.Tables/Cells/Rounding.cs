@@ -9,7 +9,7 @@ internal static class Rounding
     private const double FewOperations = 1e-15;
 
     /// <summary>Whether two numbers differ by rounding at most. Integers are exact.</summary>
-    /// <remarks>Vectorised loops call it for every row, and a real call would triple their time.</remarks>
+    /// <remarks>The quartile search calls it for every row, and takes three times as long without inlining.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool AreEqual(double x, double y, double tolerance = FewOperations)
     {
