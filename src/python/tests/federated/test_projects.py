@@ -14,6 +14,7 @@ import demofl
 from harness.service import SITES, Service, finish
 from harness.waiting import JOB_SECONDS
 from parties import leaves_nothing, patient_jobs  # noqa: F401
+from test_waiting import await_reason
 
 ENDS = datetime.date.today() + datetime.timedelta(days=30)
 SCHEMA = {"target": "arm", "fields": [
@@ -67,6 +68,8 @@ def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service
     with pytest.raises(TimeoutError):
         project.wait(timeout=0)
     assert project.sites().questions.isna().all()
+    # The server looks for waits from time to time, and would miss this one if the owners decided at once.
+    await_reason(analyst.job(project.number), "approv")
     for site in SITES:
         decide(service, site)
 
