@@ -12,6 +12,9 @@ namespace DemoFl.Hosting.Projects;
 /// </summary>
 internal sealed class ProjectReports(string state, string node, TimeProvider clock)
 {
+    /// <summary>File times can be this coarse, so a younger file may change again and keep its time.</summary>
+    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(state, "projects", $"{node}.json");
 
@@ -74,13 +77,19 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
             File.GetLastWriteTimeUtc(project.Book),
             now.UtcDateTime.Date
         );
-        if (!_read.TryGetValue(project, out var known) || known.Times != times)
+        if (_read.TryGetValue(project, out var known) && known.Times == times)
         {
-            known = (times, Attempt(() => ToWire(OwnedProject.Find(approvals, project.Id), now)));
-            _read[project] = known;
+            return known.Standing;
         }
 
-        return known.Standing;
+        var standing = Attempt(() => ToWire(OwnedProject.Find(approvals, project.Id), now));
+        var settled = now.UtcDateTime - Settled;
+        if (times.Requests < settled && times.Log < settled)
+        {
+            _read[project] = (times, standing);
+        }
+
+        return standing;
     }
 
     private static ProjectStanding? ToWire(OwnedProject? project, DateTimeOffset now)

@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Hosting.Projects;
 using DemoFl.Node.Standby;
+using DemoFl.V1;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Cli.Tests.Projects;
 
@@ -36,6 +39,24 @@ public sealed class ProjectStandingTests
         await service.UntilStandingAsync("north", standing => $"{standing["state"]}: {standing["reason"]}" == Paused);
         controls.Resume();
         await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "approved");
+    }
+
+    [Fact]
+    public async Task Report_ADecisionWithinOneTickOfTheFileSystem_ShowsIt()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ProposeAsync();
+        await service.UntilWaitingAsync(1, "east, north, south (it waits");
+        var request = Assert.Single(service.RequestsAt("north"));
+        string folder = request.Place.Approvals.Folder;
+        var written = Directory.GetLastWriteTimeUtc(folder);
+        var reports = new ProjectReports(service.Folder["north"], "north", new FakeTimeProvider(written));
+        Assert.Equal(ProjectState.Pending, Assert.Single(reports.All).State);
+
+        request.Deny(note: "");
+        Directory.SetLastWriteTimeUtc(folder, written);
+
+        Assert.Equal(ProjectState.Denied, Assert.Single(reports.All).State);
     }
 
     [Fact]
