@@ -168,6 +168,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         };
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
         _nodes.AddRange(Four.Split(',').Select(name => Task.Run(() => RunNodeAsync(name, Trust(), code))));
+        await Nodes.OnlineNodes.AwaitAsync(_server, _nodes);
 
         ITrustPolicy Trust() => hasRoster ? new RosterTrust(roster) : new FirstUseTrust();
     }

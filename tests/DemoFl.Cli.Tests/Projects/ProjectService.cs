@@ -229,16 +229,11 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
         var levels = policy.Levels ?? new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict };
         var owners = policy with { Levels = levels };
-        foreach (string name in Sites)
-        {
-            // A node checks its table when it starts, and ends if a test is rewriting the file at that moment.
-            var started = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            _running.Add(Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), owners, started.SetResult)));
-            await await Task.WhenAny(started.Task, _running[^1]);
-        }
+        _running.AddRange(Sites.Select(name => Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), owners))));
+        await OnlineNodes.AwaitAsync(_server, _running);
     }
 
-    private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy, Action started)
+    private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy)
     {
         using var owner = new DataOwner(policy, Folder[name]);
         string table = HasRelativePaths ? Path.GetRelativePath(".", Folder[$"{name}.csv"]) : Folder[$"{name}.csv"];
@@ -249,7 +244,6 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
             Messages = TextWriter.Null,
             OwnFunctions = table => new SumOfAges(table!),
             OwnMarks = Marks,
-            Started = started,
         };
         await host.RunAsync(NullLoggerFactory.Instance, _stop.Token);
     }

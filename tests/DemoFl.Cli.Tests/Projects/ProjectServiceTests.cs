@@ -310,7 +310,7 @@ public sealed class ProjectServiceTests
         await using var session = await service.OpenAsync();
         await service.CallAsync(session, shift: 0);
         uint training = await service.SubmitAsync([.. Training, "rounds=100000"]);
-        await service.UntilStandingAsync("north", standing => (int)standing["remaining"]!["rounds"]! < 99_995);
+        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] < 99_995);
 
         await service.StewardAsync("north", "--end");
         await service.FailureAsync(training, "withdrawn the project's approval");
