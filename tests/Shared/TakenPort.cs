@@ -16,12 +16,5 @@ internal sealed class TakenPort : IDisposable
 
     public int Number { get; }
 
-    /// <summary>A currently free port.</summary>
-    public static int Free()
-    {
-        using var port = new TakenPort();
-        return port.Number;
-    }
-
     public void Dispose() => _listener.Dispose();
 }

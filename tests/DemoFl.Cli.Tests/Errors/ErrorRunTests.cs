@@ -33,7 +33,8 @@ public sealed class ErrorRunTests : FolderTests
     [LinuxFact]
     public async Task Node_NobodyListens_KeepsTryingSaysSoAndCanBeInterrupted()
     {
-        int port = TakenPort.Free();
+        using var closed = new ReservedPorts(1);
+        int port = closed[0];
         using var node = Demofl.StartProcess($"node --server http://127.0.0.1:{port} --name alice", ["--data", Bad.Grey, "--keys", Folder["keys"]]);
         string trying = await node.ErrorLineAsync(l => l.Contains("trying again", StringComparison.Ordinal));
         Assert.Matches($@"alice: http://127\.0\.0\.1:{port}/ does not answer \(.+\); trying again in \d\.\d s$", trying);

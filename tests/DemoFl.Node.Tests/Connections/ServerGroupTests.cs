@@ -218,7 +218,8 @@ public sealed class ServerGroupTests : IDisposable
     {
         await using var bystander = await ScriptedServer.StartAsync(takesKeepAlives: true);
         bystander.Asked = _ => throw Refusal("server-9");
-        var nobody = new Uri($"http://127.0.0.1:{TakenPort.Free()}");
+        using var closed = new ReservedPorts(1);
+        var nobody = new Uri($"http://127.0.0.1:{closed[0]}");
         var options = Options(IdentityKey.Create(), bystander.Address, nobody) with { Patience = TimeSpan.FromSeconds(5) };
         await using var alice = new Member(options, _log, clock: null);
 

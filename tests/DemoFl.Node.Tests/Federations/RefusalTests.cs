@@ -34,7 +34,8 @@ public sealed class RefusalTests
     [Fact]
     public async Task RunAsync_NobodyThere_GivesUpAfterItsPatience()
     {
-        var address = new Uri($"http://127.0.0.1:{TakenPort.Free()}");
+        using var closed = new ReservedPorts(1);
+        var address = new Uri($"http://127.0.0.1:{closed[0]}");
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1));
 
         var member = federation.Join("lost", StubTrainer.Moving((_, _) => 0, 1), o => o with { Server = address, Patience = TimeSpan.FromMilliseconds(300) });

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Relay;
@@ -14,6 +13,7 @@ internal sealed class ThreeServers : IAsyncDisposable
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(500);
 
     private readonly TemporaryFolder _place = new();
+    private readonly ReservedPorts _ports = new(3);
     private readonly LogBook _book = new(LogLevel.Error);
     private readonly IdentityKey[] _keys = [IdentityKey.Create(), IdentityKey.Create(), IdentityKey.Create()];
     private readonly ClusterLog _log = new();
@@ -28,24 +28,10 @@ internal sealed class ThreeServers : IAsyncDisposable
     /// <summary>Starts them, with pages, and waits until one coordinates.</summary>
     public static async Task<ThreeServers> StartAsync(Job job)
     {
-        for (int attempt = 1; ; attempt++)
-        {
-            var servers = new ThreeServers();
-            try
-            {
-                await servers.ListenAsync(job);
-            }
-            catch (IOException e)
-                when (attempt < 5 && e.GetBaseException() is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
-            {
-                // Ports are chosen before binding, and another process took one in between.
-                await servers.DisposeAsync();
-                continue;
-            }
-
-            await servers.CoordinatorAsync();
-            return servers;
-        }
+        var servers = new ThreeServers();
+        await servers.ListenAsync(job);
+        await servers.CoordinatorAsync();
+        return servers;
     }
 
     /// <summary>The name of the most recently elected coordinator.</summary>
@@ -79,6 +65,7 @@ internal sealed class ThreeServers : IAsyncDisposable
         }
 
         Array.ForEach(_keys, k => k.Dispose());
+        _ports.Dispose();
         _place.Dispose();
         _book.Dispose();
         Assert.Empty(_book.Errors);
@@ -93,14 +80,11 @@ internal sealed class ThreeServers : IAsyncDisposable
 
     private async Task ListenAsync(Job job)
     {
-        int[] ports;
-        using (
-            TakenPort one = new(),
-                two = new(),
-                three = new()
-        )
+        int[] ports = [_ports[0], _ports[1], _ports[2]];
+        if (!OperatingSystem.IsLinux())
         {
-            ports = [one.Number, two.Number, three.Number];
+            // Only Linux lets a server listen on a port that is still reserved.
+            _ports.Dispose();
         }
 
         var list = new PeerList(
