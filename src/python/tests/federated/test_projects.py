@@ -12,7 +12,7 @@ import pytest
 
 import demofl
 from harness.service import SITES, Service, finish
-from harness.waiting import JOB_SECONDS
+from harness.waiting import JOB_SECONDS, wait_for
 from parties import leaves_nothing, patient_jobs  # noqa: F401
 from test_waiting import await_reason
 
@@ -76,6 +76,7 @@ def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service
     assert project.wait(timeout=JOB_SECONDS) is project
     assert "approv" in capsys.readouterr().out
     assert project.columns.values.tolist()[::2] == [["age", "number", [], "", "years"], ["arm", "string", ["placebo", "drug"], "", ""]]
+    wait_for(lambda: (project.sites().state == "approved").all(), "the sites' next reports")
     assert analyst.projects().drop(columns="author").values.tolist() == [[1, "trial", ENDS, 3, 3, "Scores, by arm"]]
 
     cohort = pooled[pooled.age >= 40]
@@ -84,8 +85,8 @@ def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service
     assert list(study.predict(cohort[:3], "line")["predicted"]) == pytest.approx(expected)
     trained = finish(analyst.submit(project="trial", rounds=2))
     assert len(trained.predict(cohort[:3])) == 3
-    remaining = analyst.project("trial").sites()
-    assert remaining[["state", "questions"]].values.tolist() == [["approved", 19]] * 3 and (remaining.rounds < 1000).all()
+    wait_for(lambda: (project.sites().rounds < 1000).all(), "the sites' next reports")
+    assert analyst.project("trial").sites()[["state", "questions"]].values.tolist() == [["approved", 19]] * 3
 
     with Service(Path("other")) as other:
         other.start_server()

@@ -24,6 +24,15 @@ decide <- function(site) {
   as_owner(site, "approve", pending$number)
 }
 
+# Nodes report their remaining limits once a second.
+expect_questions_left <- function(expected) {
+  deadline <- Sys.time() + 60
+  while (!identical(left <- as.double(get_project(service, "trial")$sites$questions), expected) && Sys.time() < deadline) {
+    Sys.sleep(0.1)
+  }
+  expect_equal(left, expected)
+}
+
 schema <- trial_schema
 youngest <- 45
 ends <- Sys.Date() + 30
@@ -43,6 +52,7 @@ test_that("a proposal outlasts a timeout and an interrupt, and shows each site's
   as_owner("east", "node", "project", "trial", "--set=max-questions=7", "--set=risk=low")
   decide("east")
   decide("south")
+  expect_questions_left(c(7, 20, 20))
 
   trial <- expect_silent(propose_trial(wait = TRUE, progress = FALSE))
   expect_equal(trial$sites[1:3], data.frame(site = c("east", "north", "south"), state = "approved", questions = c(7, 20, 20)))
@@ -62,7 +72,8 @@ test_that("a project's schema tells variables from columns, and serves update an
   expected <- lm(score ~ I(age - centre) + arm, pooled, subset = age >= 45)
   expect_equal(coef(large, names = "R"), coef(expected), tolerance = 1e-7)
   expect_same(predict(large, sites$north[1:5, ]), predict(expected, sites$north[1:5, ]))
-  expect_equal(get_project(service, trial)$sites$questions, c(5, 18, 18))
+  expect_questions_left(c(5, 18, 18))
+  expect_equal(get_project(service, trial)$number, trial$number)
 })
 
 test_that("a question beyond one owner's risk says that it waits for her, and then continues", {
