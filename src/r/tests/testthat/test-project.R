@@ -30,7 +30,7 @@ expect_questions_left <- function(expected) {
   while (!identical(left <- as.double(get_project(service, "trial")$sites$questions), expected) && Sys.time() < deadline) {
     Sys.sleep(0.1)
   }
-  expect_equal(left, expected)
+  testthat::expect_equal(left, expected)
 }
 
 schema <- trial_schema
