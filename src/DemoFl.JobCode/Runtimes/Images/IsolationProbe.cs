@@ -20,6 +20,7 @@ internal static class IsolationProbe
         [ ! -w /proc/sys/kernel/core_pattern ] || echo "open: the kernel's settings"
         shift 2
         for path; do [ ! -e "$path" ] || echo "open: $path"; done
+        echo "checked: all"
         cd /sys/fs/cgroup 2>/dev/null || exit 0
         echo "memory: $(cat memory.max memory/memory.limit_in_bytes 2>/dev/null)"
         echo "processes: $(cat pids.max pids/pids.max 2>/dev/null)"
@@ -41,6 +42,12 @@ internal static class IsolationProbe
         if (ValueOf(process, "open") is { } reached)
         {
             throw new CodeException(Told, $"code in the image could reach {reached}; correct the configuration of {engine}");
+        }
+
+        if (ValueOf(process, "checked") is null)
+        {
+            string remedy = $"check that {engine} passes on a container's output, and try again";
+            throw new CodeException(Container.Told, $"the check of the image's isolation gave no result; {remedy}");
         }
 
         if (settings.Image.Engine != ImageEngine.Apptainer)

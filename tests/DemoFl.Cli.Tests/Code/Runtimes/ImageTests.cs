@@ -18,22 +18,22 @@ public sealed class ImageTests : RuntimeFolderTests
             eval "$(sed -n '/^set -- /,/^mkfifo/p' "$script" | sed '$d')"
             exec "$@"
             """;
-        string path = Write("bin/docker", engine);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        }
 
-        TestContext.Set("PATH", $"{Folder["bin"]}:/usr/bin:/bin");
-        var runtime = Read($"runtimes: {{default: {{python: p, engine: docker, image: 'study@sha256:{Digest}'}}}}").Code;
-
-        var needs = new RuntimeNeeds([], Folder["rows"], Folder.Path, "/bin/true");
-        var refusal = await Assert.ThrowsAsync<CodeException>(() => CodeRuntimes.OpenAsync(runtime, needs, default));
+        var refusal = await RefusalOfAsync(engine);
 
         Assert.Equal("its image does not isolate a job's code", refusal.Told);
+        Assert.Contains("could reach the node's network", refusal.Message, StringComparison.Ordinal);
         string call = Assert.Single(await File.ReadAllLinesAsync(Folder["calls"]));
         Assert.DoesNotContain("/job/data", call, StringComparison.Ordinal);
         Assert.Matches($"--pull=never --network=none .* --label=demofl.node=\\w+ .* study@sha256:{Digest} ", call);
+    }
+
+    [SandboxFact]
+    public async Task Open_EngineThatLosesTheProbesOutput_IsRefused()
+    {
+        var refusal = await RefusalOfAsync("#!/bin/sh\nexit 0\n");
+
+        Assert.Contains("gave no result", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -48,5 +48,21 @@ public sealed class ImageTests : RuntimeFolderTests
 
         var refusal = await Assert.ThrowsAsync<CodeException>(() => image.VerifyAsync(default));
         Assert.Contains("restore the image, or pin that digest", refusal.Message, StringComparison.Ordinal);
+    }
+
+    /// <param name="engine">A script that stands in for Docker.</param>
+    private async Task<CodeException> RefusalOfAsync(string engine)
+    {
+        string path = Write("bin/docker", engine);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        TestContext.Set("PATH", $"{Folder["bin"]}:/usr/bin:/bin");
+        var runtime = Read($"runtimes: {{default: {{python: p, engine: docker, image: 'study@sha256:{Digest}'}}}}").Code;
+
+        var needs = new RuntimeNeeds([], Folder["rows"], Folder.Path, "/bin/true");
+        return await Assert.ThrowsAsync<CodeException>(() => CodeRuntimes.OpenAsync(runtime, needs, default));
     }
 }
