@@ -19,7 +19,7 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
     private readonly string _path = Path.Combine(state, "projects", $"{node}.json");
 
     /// <summary>The standing of each listed project, with the times of the files that it was read from.</summary>
-    private readonly Dictionary<ListedProject, (FileTimes Times, ProjectStanding? Standing)> _read = [];
+    private readonly Dictionary<ListedProject, (FileTimes Times, ProjectStanding Standing)> _read = [];
 
     private ListedProject[]? _listed;
 
@@ -84,7 +84,7 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
 
         var standing = Attempt(() => ToWire(OwnedProject.Find(approvals, project.Id), now));
         var settled = now.UtcDateTime - Settled;
-        if (times.Requests < settled && times.Log < settled)
+        if (standing is not null && times.Requests < settled && times.Log < settled)
         {
             _read[project] = (times, standing);
         }

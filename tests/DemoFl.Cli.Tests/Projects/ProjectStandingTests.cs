@@ -60,6 +60,24 @@ public sealed class ProjectStandingTests
     }
 
     [Fact]
+    public async Task Report_ARequestThatCouldNotBeReadOnce_IsReadAgain()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ProposeAsync();
+        await service.UntilWaitingAsync(1, "east, north, south (it waits");
+        var request = Assert.Single(service.RequestsAt("north"));
+        string file = Path.Combine(request.Place.Approvals.Folder, $"{request.Request.Id}.json");
+        byte[] content = File.ReadAllBytes(file);
+        var reports = new ProjectReports(service.Folder["north"], "north", new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1)));
+
+        File.WriteAllText(file, "{");
+        Assert.Empty(reports.All);
+        File.WriteAllBytes(file, content);
+
+        Assert.Equal(ProjectState.Pending, Assert.Single(reports.All).State);
+    }
+
+    [Fact]
     public async Task Narrow_ToALastDayInThePast_SaysThatThisEndsTheProject()
     {
         const string Words = "has passed, so your node ends the project's running jobs";
