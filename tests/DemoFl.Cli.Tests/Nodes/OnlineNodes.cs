@@ -14,7 +14,9 @@ internal static class OnlineNodes
         var presence = server.Current.Presence;
         for (var change = presence.Change; presence.Online.Count < nodes.Count; change = presence.Change)
         {
-            await await Task.WhenAny([change, .. nodes]).WaitAsync(Timeouts.Hang);
+            var first = await Task.WhenAny([change, .. nodes]).WaitAsync(Timeouts.Hang);
+            await first;
+            Assert.True(first == change, "A node has ended before it was online.");
         }
     }
 }
