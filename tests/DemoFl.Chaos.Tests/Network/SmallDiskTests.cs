@@ -14,6 +14,8 @@ public sealed class SmallDiskTests
             File.WriteAllBytes(Path.Combine(folder, "fits"), new byte[8192]);
             Assert.Throws<IOException>(() => File.WriteAllBytes(Path.Combine(folder, "more"), new byte[4096]));
 
+            string filler = Path.Combine(folder, "somebody-elses-file");
+            using var stillOpen = File.Open(filler, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
             disk.Free();
             File.WriteAllBytes(Path.Combine(folder, "more"), new byte[500_000]);
         }

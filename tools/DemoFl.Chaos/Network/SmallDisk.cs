@@ -67,7 +67,12 @@ internal sealed class SmallDisk : IAsyncDisposable
     }
 
     /// <summary>Takes that file away.</summary>
-    public void Free() => File.Delete(_filler);
+    public void Free()
+    {
+        // A process that is being started may still share the file's descriptor, and deletion alone would then free no space.
+        File.WriteAllBytes(_filler, []);
+        File.Delete(_filler);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
