@@ -47,7 +47,7 @@ public sealed class PersonTests : InMemoryFolderTests
     {
         CountRows();
 
-        var result = await Sites.AskAsync("table-one by=illness columns=level");
+        var result = await Sites.AskAsync("table-one by=illness columns=level level=audited");
 
         Assert.Contains(result.Column("numbers", "mean"), mean => mean > 300);
         Assert.Null(result.Details["persons"]);
