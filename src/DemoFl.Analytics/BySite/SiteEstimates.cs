@@ -78,7 +78,7 @@ internal sealed class SiteEstimates(FittedModel model, ExposureEffect effect)
             return null;
         }
 
-        bool isEvent = model.Family is FormulaModel.Cox or "binomial";
+        bool isEvent = model.Family is FormulaModel.Cox or "binomial" && _study.Analysis is not GlmAnalysis { AllowsProportions: true };
         string? ofOutcome = SiteAnalysis.ObjectionTo(model.Outcome, isEvent, _study, rows);
         if ((ofOutcome ?? SiteAnalysis.ObjectionToValues(Exposure, _study, rows)) is { } ofCounts)
         {

@@ -5,7 +5,7 @@ internal static class Release7Study
 {
     public const int Revision = 3;
 
-    public static readonly StudyRules Rules = StudyRules.Current with { OffersFlowAndQuartiles = false };
+    public static readonly StudyRules Rules = Release8Study.Rules with { OffersFlowAndQuartiles = false };
 
-    public static StudyRules RulesOf(StudyState state) => state.Revision == Revision ? Rules : StudyRules.Current;
+    public static StudyRules RulesOf(StudyState state) => state.Revision == Revision ? Rules : Release8Study.RulesOf(state);
 }

@@ -10,11 +10,12 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
     private const double LargestLog = 60;
 
     /// <param name="family">The distribution family.</param>
-    /// <param name="target">The target: a real number, 0 or 1, or a count.</param>
+    /// <param name="target">The target: a real number, a proportion, or a count.</param>
     /// <param name="effects">The linear predictor x'β.</param>
     public static RowFit Of(RegressionFamily family, double target, double effects) =>
         family switch
         {
+            RegressionFamily.Binomial when target is > 0 and < 1 => OfProportion(target, effects),
             RegressionFamily.Binomial => OfOdds(target, effects),
             RegressionFamily.Poisson => OfCount(target, Math.Min(effects, LargestLog)),
             _ => new RowFit(target - effects, 1, (target - effects) * (target - effects)),
@@ -32,6 +33,31 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
     /// <summary>The row's saturated log-likelihood, which converts deviance to likelihood.</summary>
     public static double SaturatedLogLikelihood(RegressionFamily family, double target) =>
         family == RegressionFamily.Poisson ? (target > 0 ? target * Math.Log(target) : 0) - target - GammaFunction.Log(target + 1) : 0;
+
+    /// <summary>The same for a proportion of several trials, with the binomial coefficient.</summary>
+    public static double SaturatedLogLikelihood(double proportion, double trials)
+    {
+        if (proportion is 0 or 1)
+        {
+            return 0;
+        }
+
+        double events = proportion * trials;
+        double arrangements = GammaFunction.Log(trials + 1) - GammaFunction.Log(events + 1) - GammaFunction.Log(trials - events + 1);
+        return arrangements - (trials * Entropy(proportion));
+    }
+
+    private static double Entropy(double proportion) => -(proportion * Math.Log(proportion)) - ((1 - proportion) * Math.Log(1 - proportion));
+
+    /// <summary>The mean over the trials, less the deviance that even the proportion itself would have.</summary>
+    private static RowFit OfProportion(double target, double effects)
+    {
+        var happened = OfOdds(1, effects);
+        var other = OfOdds(0, effects);
+        double residual = (target * happened.Residual) + ((1 - target) * other.Residual);
+        double deviance = (target * happened.Deviance) + ((1 - target) * other.Deviance);
+        return new RowFit(residual, happened.Weight, deviance - (2 * Entropy(target)));
+    }
 
     private static RowFit OfOdds(double target, double effects)
     {

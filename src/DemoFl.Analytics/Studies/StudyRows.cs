@@ -17,6 +17,9 @@ internal sealed class StudyRows
     /// <summary>Whether the rows have left the table's order, so that reading them from it would miss the processor's cache.</summary>
     private readonly bool _isSorted;
 
+    /// <inheritdoc cref="Cohort.NonZero"/>
+    private readonly RowExpression[] _nonZero = [];
+
     public StudyRows(OwnerTable table, int[] used, int missing, CountNoise noise)
     {
         Table = table;
@@ -30,7 +33,8 @@ internal sealed class StudyRows
     {
         Table = table;
         Noise = noise;
-        Used = [.. Enumerable.Range(0, table.Rows)];
+        _nonZero = cohort.NonZero;
+        Used = [.. WeightedRows()];
         if (cohort.Filter is { } filter)
         {
             // A row whose filter is unknown counts as missing, below.
@@ -137,7 +141,7 @@ internal sealed class StudyRows
     {
         var passes = TableReaderOf(filter ?? RowExpression.One);
         Func<int, double>[] values = [passes, .. required.DistinctBy(variable => variable.Key).Select(TableReaderOf)];
-        var eligible = Enumerable.Range(0, Table.Rows).Where(row => passes(row) != 0);
+        var eligible = WeightedRows().Where(row => passes(row) != 0);
         var byGap = eligible.ToLookup(row => Array.Exists(values, at => double.IsNaN(at(row))));
         return (RowsOf(byGap[false]), RowsOf(byGap[true]));
 
@@ -202,7 +206,7 @@ internal sealed class StudyRows
         var valueAt = TableReaderOf(variable);
         var passes = TableReaderOf(filter ?? RowExpression.One);
         var tally = default(CellTally);
-        for (int row = 0; row < Table.Rows; row++)
+        foreach (int row in WeightedRows())
         {
             if (RowExpression.IsUndefined(valueAt(row)) && passes(row) != 0 && HasAllCells(row))
             {
@@ -295,6 +299,18 @@ internal sealed class StudyRows
 
     /// <summary>Computes a variable by a row's index in the table.</summary>
     private Func<int, double> TableReaderOf(RowExpression variable) => OwnerTable.ReaderOf(variable, field => Table[field]);
+
+    /// <summary>The table's rows without those whose weight is 0.</summary>
+    private IEnumerable<int> WeightedRows()
+    {
+        var rows = Enumerable.Range(0, Table.Rows);
+        foreach (var weightAt in _nonZero.Select(TableReaderOf))
+        {
+            rows = rows.Where(row => weightAt(row) != 0);
+        }
+
+        return rows;
+    }
 
     private bool IsWholeTable()
     {

@@ -23,6 +23,8 @@ internal sealed record StudyRules
         DetectsSiteConstants = true,
         ChoosesEventByWords = true,
         UsesColumnBasis = true,
+        Coding = RCoding.Of,
+        RefusesMisreadings = true,
         TimeGridOf = TimeGrid.OfAsync,
         KeepsChosenTimes = true,
         SeparatesExitsAtEdges = true,
@@ -79,6 +81,12 @@ internal sealed record StudyRules
 
     /// <summary>Whether Newton's method works in a <see cref="ColumnBasis"/>.</summary>
     public required bool UsesColumnBasis { get; init; }
+
+    /// <summary>Chooses the columns of a model's factors.</summary>
+    public required TermCoding Coding { get; init; }
+
+    /// <summary>Whether a <see cref="Misreading"/> ends the question. Otherwise its result has a warning.</summary>
+    public required bool RefusesMisreadings { get; init; }
 
     /// <summary>Chooses the grid of survival curves from the time variable, the analyst's step and chosen times.</summary>
     public required Func<Study, RowExpression, double?, double[], Task<TimeGrid>> TimeGridOf { get; init; }

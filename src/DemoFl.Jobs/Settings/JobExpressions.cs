@@ -20,11 +20,13 @@ internal sealed class JobExpressions
         IsOnlyForParties = true,
     };
 
+    private readonly bool _isStored;
     private bool _hasDerivations;
 
-    /// <exception cref="FormatException">An expression compares categories that have no order.</exception>
+    /// <exception cref="FormatException">An expression compares categories that have no order, or takes a time for a day.</exception>
     public JobExpressions(JobValues job)
     {
+        _isStored = job.HasStoredExpressions;
         foreach (var (question, values) in job.Task.QuestionsIn(job))
         {
             if (question is null)
@@ -66,7 +68,7 @@ internal sealed class JobExpressions
             foreach (var node in item.Descendants)
             {
                 CategoryComparison.Find(scope, node)?.RequireOrder(schema);
-                warnings.AddRange(NotationWarnings.OfTimes(node, scope));
+                warnings.AddRange(NotationWarnings.OfTimes(node, scope, _isStored));
             }
         }
 

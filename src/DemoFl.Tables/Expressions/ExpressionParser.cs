@@ -12,6 +12,9 @@ internal sealed partial class ExpressionParser
     /// <summary>R's operator. Only <see cref="ParseAsR"/> tells it from <c>in</c>.</summary>
     public const string RMembership = "%in%";
 
+    /// <summary>A sum is as deep as it is long, and a formula may list 100 terms.</summary>
+    private const int MaxTreeDepth = MaxDepth + 20;
+
     private const int NotPrecedence = 4;
     private const int Comparison = 5;
     private const int Power = 10;
@@ -265,7 +268,7 @@ internal sealed partial class ExpressionParser
     }
 
     private Syntax Node(SyntaxKind kind, string value, int start, params Syntax[] operands) =>
-        new Syntax(kind, value, _text[start.._end], operands) { Start = start } is { Depth: <= MaxDepth } node ? node : throw TooDeep();
+        new Syntax(kind, value, _text[start.._end], operands) { Start = start } is { Depth: <= MaxTreeDepth } node ? node : throw TooDeep();
 
     private bool Take(string symbol)
     {

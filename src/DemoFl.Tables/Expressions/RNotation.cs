@@ -28,6 +28,21 @@ internal static class RNotation
         return RMembership.WriteOut(list.WithOperands(item => item.IsOperator("~") ? OfFormula(item) : TextOf(item)));
     }
 
+    /// <summary>The positions in a text of each <c>name = value</c> that can only be a comparison, because R has no result for it.</summary>
+    public static int[] ComparisonsIn(string text)
+    {
+        try
+        {
+            var nodes = ExpressionParser.ParseWithArguments(text).SelectMany(item => item.Descendants);
+            var calls = nodes.Where(node => node.Kind == SyntaxKind.Call && IsMeantAsComparison(node));
+            return [.. calls.SelectMany(call => call.Operands).Select(operand => operand.Start)];
+        }
+        catch (ExpressionException)
+        {
+            return [];
+        }
+    }
+
     private static string OfFormula(Syntax formula) =>
         formula.WithOperands(side => side == formula.Operands[0] ? TextOf(side) : OfTerms(side, canSplit: true));
 
@@ -40,6 +55,13 @@ internal static class RNotation
             return canSplit ? OfPolynomial(Match(terms)) : throw terms.Error("write the interactions of a polynomial with * or :");
         }
 
+        if (terms.IsOperator(ExpressionParser.RMembership) && IsVariable(terms.Operands[1]))
+        {
+            // Among terms, the operator nests. It has the columns of an interaction with one variable.
+            string inner = OfTerms(terms.Operands[0], canSplit);
+            return $"{(terms.Operands[0].Kind == SyntaxKind.Operator ? $"({inner})" : inner)}:{TextOf(terms.Operands[1])}";
+        }
+
         if (terms is not { Kind: SyntaxKind.Operator, Value: "+" or "-" or "*" or ":" or "/" or "^" })
         {
             return TextOf(terms);
@@ -47,6 +69,11 @@ internal static class RNotation
 
         return terms.WithOperands(operand => OfTerms(operand, canSplit && terms.Value is not ("/" or "^")));
     }
+
+    private static bool IsVariable(Syntax node) =>
+        node.Kind == SyntaxKind.Name
+            ? Keywords.TruthOf(node.Value) is null && !Keywords.IsMissing(node.Value)
+            : node.IsCall("factor") || node.IsCall("strata");
 
     private static string TextOf(Syntax node)
     {
@@ -87,7 +114,7 @@ internal static class RNotation
 
     /// <summary>
     /// Whether the call has the SQL habit of <c>ifelse(arm = "drug", 1, 0)</c> or <c>Surv(days, status = 2)</c>: a name and a constant
-    /// where a condition belongs. It has no meaning in R, and programs rely on the comparison, so that stays, with a warning.
+    /// where a condition belongs. It has no meaning in R, and programs rely on the comparison, so that stays.
     /// </summary>
     private static bool IsMeantAsComparison(Syntax call)
     {

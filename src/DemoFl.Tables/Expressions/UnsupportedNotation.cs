@@ -31,7 +31,7 @@ internal static class UnsupportedNotation
         ("as.logical", "is not supported; write a comparison, such as x != 0"),
         ("is.nan is.finite is.null", "is not supported; every undefined or infinite value is missing, so write is.na(x)"),
         ("interval time_length years months days", "is not supported; a difference of dates is in days, so write (a - b) / 365.25"),
-        ("cbind", "makes a matrix, and a variable has one value in each row; give each trial a row, or use weights"),
+        ("cbind", "makes a matrix, which only the outcome of a binomial regression can be; otherwise give each trial a row"),
         ("c seq", "makes a list, which only %in% and arguments such as breaks and levels take; compare with %in%, and not with =="),
         ("scale", "must be a whole variable of a formula; inside an expression, write the numbers, as in scale(age, 60, 10)"),
         ("ns poly offset strata cluster Surv C", "must be a whole variable of a formula, and cannot be part of an expression"),

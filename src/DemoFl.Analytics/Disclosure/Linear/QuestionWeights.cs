@@ -34,6 +34,9 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
 /// <param name="Values">The schema fields that the vectors are applied to, apart from those that a vector reads itself.</param>
 internal sealed record WeightSet(string[] Complete, WeightVariable[][] Terms, int[] Values)
 {
+    /// <summary>The expressions that must not be 0 in a row; null for none.</summary>
+    public string[]? NonZero { get; init; }
+
     /// <summary>The indices of further rows that are left out.</summary>
     public int[] Dropped { get; init; } = [];
 

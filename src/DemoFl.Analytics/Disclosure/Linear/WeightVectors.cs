@@ -242,10 +242,8 @@ internal sealed class WeightVectors
     {
         var mask = new BitArray(_rows, true);
         var conditions = set.Complete.Select(text => (Text: text, IsFilter: false));
-        if (where is not null)
-        {
-            conditions = conditions.Append((where, true));
-        }
+        var filters = (set.NonZero ?? []).Append(where).OfType<string>();
+        conditions = conditions.Concat(filters.Select(text => (text, true)));
 
         foreach (var (text, isFilter) in conditions)
         {
@@ -258,7 +256,7 @@ internal sealed class WeightVectors
                 _conditions[key] = holds;
                 for (int row = 0; row < _rows; row++)
                 {
-                    holds[row] = isFilter ? valueAt(row) == 1 : !double.IsNaN(valueAt(row));
+                    holds[row] = isFilter ? Math.Abs(valueAt(row)) > 0 : !double.IsNaN(valueAt(row));
                 }
             }
 

@@ -6,8 +6,8 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// The rows that a question covers: those that pass the filter and have every required value. At level strict, the cohort also fixes
-/// the expressions that a question may use.
+/// The rows that a question covers: those that pass the filter, have a weight other than 0, and have every required value. At level
+/// strict, the cohort also fixes the expressions that a question may use.
 /// </summary>
 internal sealed class Cohort
 {
@@ -17,6 +17,7 @@ internal sealed class Cohort
         var question = analysis.Question;
         var listed = question.Complete is { } list ? analysis.ListOf(list) : [];
         Filter = question.Where is { } where ? analysis.Scope.Bind(where).RequireCondition() : null;
+        NonZero = [.. analysis.RowFactors];
         SortedBy = analysis.Survival?.Time;
         Required = question.IsStrict ? [.. listed, .. analysis.Scope.Derived, .. analysis.Variables] : [.. listed, .. analysis.Required];
         Required = [.. Required, .. analysis.Propensity?.Model.Variables ?? []];
@@ -44,6 +45,9 @@ internal sealed class Cohort
     }
 
     public RowExpression? Filter { get; }
+
+    /// <summary>The weights whose zeros leave a row out, like the filter. Such rows would pad the counts of a tiny subgroup.</summary>
+    public RowExpression[] NonZero { get; }
 
     /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
     public RowExpression? SortedBy { get; }

@@ -39,7 +39,10 @@ internal sealed class BlockFit(RegressionFamily family, int capacity)
         }
     }
 
-    /// <summary>Takes the steps of <see cref="RowFit"/> for a binary outcome on whole vectors, and returns their number of rows.</summary>
+    /// <summary>
+    /// Takes the steps of <see cref="RowFit"/> for a binary outcome on whole vectors, and returns their number of rows. It stops at the
+    /// first vector with a proportion.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int ComputeOdds(ReadOnlySpan<double> outcome, ReadOnlySpan<double> predictor)
     {
@@ -49,6 +52,11 @@ internal sealed class BlockFit(RegressionFamily family, int capacity)
         var zero = Vector<double>.Zero;
         for (int i = 0; i < targets.Length; i++)
         {
+            if (Vector.GreaterThanAny(targets[i] * (one - targets[i]), zero))
+            {
+                return i * Vector<double>.Count;
+            }
+
             var distance = Vector.Abs(effects[i]);
             var small = Vector.Exp(-distance);
             var likely = one / (one + small);

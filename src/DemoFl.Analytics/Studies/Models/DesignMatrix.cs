@@ -18,39 +18,27 @@ internal sealed class DesignMatrix
 
     private readonly ModelFormula _formula;
 
-    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
+    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline, TermCoding coding)
     {
         Variables = variables;
         _formula = formula;
-        List<int[]> spanned =
-            formula.HasIntercept || hasBaseline
-                ?
-                [
-                    [],
-                ]
-                : [];
         if (formula.HasIntercept && !hasBaseline)
         {
             _columns.Add(([], [], Product([]) with { Name = "Intercept" }));
         }
 
-        foreach (int[] term in formula.Terms)
+        foreach (var (term, dropsReferences) in formula.Terms.Zip(coding(formula, hasBaseline)))
         {
-            // A factor drops its reference category if the model already spans the term without it. Otherwise it spans that, too.
             IEnumerable<(int Level, RowExpression Value)[]> products =
             [
                 [],
             ];
-            foreach (int variable in term)
+            foreach (var (variable, dropsReference) in term.Zip(dropsReferences))
             {
-                int[] margin = [.. term.Where(other => other != variable)];
-                bool dropsReference = spanned.Exists(known => known.SequenceEqual(margin));
                 var coded = Code(variables[variable], dropsReference);
                 products = products.SelectMany(_ => coded, (before, next) => ((int, RowExpression)[])[.. before, next]);
-                spanned.AddRange(variables[variable].HasLevels ? [margin] : []);
             }
 
-            spanned.Add(term);
             foreach (var factors in products.Take(MaxColumns + 1))
             {
                 int[] levels = Array.ConvertAll(factors, factor => factor.Level);
@@ -102,31 +90,6 @@ internal sealed class DesignMatrix
 
     /// <summary>The terms that have a column, apart from the intercept.</summary>
     public IEnumerable<int[]> CodedTerms => _columns.Select(column => column.Term).Distinct().Where(term => term is not []);
-
-    /// <summary>
-    /// A warning for each column of 0 and 1 that has a coefficient for both values, as in <c>dose:treated</c> without <c>dose</c>. R gives
-    /// such a column one coefficient, unless it holds it as a factor.
-    /// </summary>
-    public IEnumerable<Diagnostic> WarningsOnCoding()
-    {
-        foreach (var (index, variable) in _formula.Variables.Index())
-        {
-            bool mayBeNumber = variable is { Column.Type: FieldType.YesNo, Origin: LevelOrigin.Column, Levels: ["0", "1"] };
-            if (!mayBeNumber || _formula.IsStatedFactor(variable) || !_columns.Exists(column => HasFirstLevel(column, index)))
-            {
-                continue;
-            }
-
-            yield return StudyCodes.NotationReadOtherwise.Of(
-                $"coding of {variable.Name}",
-                $"'{variable.Name}' has the categories 0 and 1, and this formula gives each a coefficient, whereas R gives a number only "
-                    + $"one. Write as.numeric({variable.Name}) or factor({variable.Name}) to say which you mean."
-            );
-        }
-
-        static bool HasFirstLevel((int[] Term, int[] Levels, RowExpression Value) column, int variable) =>
-            column.Term.IndexOf(variable) is >= 0 and int at && column.Levels[at] == 0;
-    }
 
     /// <summary>A column, and the same product with any of its categories replaced by the reference that it is compared with.</summary>
     public RowExpression[] ContrastOf(int column)
@@ -204,7 +167,14 @@ internal sealed class DesignMatrix
     public static async Task<DesignMatrix> OfAsync(Study study, ModelFormula formula, bool hasBaseline)
     {
         var variables = await MergeAsync(study, formula);
-        var design = new DesignMatrix(formula, variables, hasBaseline);
+        var design = new DesignMatrix(formula, variables, hasBaseline, study.Rules.Coding);
+        var inR = new DesignMatrix(formula, variables, hasBaseline, RCoding.Of);
+        if (!design.Columns.Select(column => column.Key).SequenceEqual(inR.Columns.Select(column => column.Key)))
+        {
+            const string Text = "an earlier release began this run, and gave its terms other columns than R does; start a new job";
+            new Misreading("coding", Text).Report(study);
+        }
+
         long allowed = Math.Min(MaxColumns, study.Counts.Rows / RowsPerCoefficient);
         if (design.Columns.Length == 0 || design.Columns.Length > allowed)
         {
@@ -249,14 +219,8 @@ internal sealed class DesignMatrix
                 return ModelFormula.Releveled(merged, reference);
             }
 
-            merged = ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
-            study.Diagnostics.Add(
-                StudyCodes.ReferenceChanged.Of(
-                    $"{merged.Name}: {reference}",
-                    $"The reference of '{merged.Name}' is {merged.Levels[0]}, because {reference} is empty or merged."
-                )
-            );
-            return merged;
+            FactorReference.Lacking(merged, reference).Report(study);
+            return ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
         }
     }
 

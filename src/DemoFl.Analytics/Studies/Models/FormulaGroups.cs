@@ -4,12 +4,9 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>The parts of a formula that group rows: <c>strata(...)</c>, <c>cluster(x)</c> and <c>(1 | x)</c>.</summary>
-internal sealed class FormulaGroups(ExpressionScope scope)
+internal sealed class FormulaGroups(ExpressionScope scope, FormulaMisreadings misreadings)
 {
     private const string Site = "site";
-
-    /// <summary>Whether the groups named site are taken for the owners although the schema has such a column.</summary>
-    private bool _ignoresSiteColumn;
 
     /// <summary>Whether the groups are written <c>site:x</c>, which says that each lies within one site.</summary>
     private bool _areLocal;
@@ -80,17 +77,31 @@ internal sealed class FormulaGroups(ExpressionScope scope)
         return Random is null || Strata is null ? true : throw syntax.Error("a model takes strata or a random intercept, but not both");
     }
 
-    /// <summary>The doubts about what the groups mean. They depend only on the formula and the schema.</summary>
-    public IEnumerable<Diagnostic> Warnings()
+    /// <summary>The factor with which a call of <c>strata()</c> takes part in an interaction.</summary>
+    /// <exception cref="ExpressionException">The call names the site, or several factors.</exception>
+    public RowExpression FactorOf(Syntax strata)
     {
-        if (_ignoresSiteColumn)
+        if (strata.Operands.Any(IsSite))
         {
-            yield return StudyCodes.SiteColumnIgnored.Of(
-                "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
-                    + "it another name in derive."
+            throw strata.Error(
+                "an interaction with the site would show each site's own effect; write + strata(site), whose result tests whether effects "
+                    + "differ, and set by-site to ask the owners for their estimates"
             );
         }
 
+        if (strata.Operands is not [var factor])
+        {
+            throw strata.Error("in an interaction, strata() takes one factor; write arm * strata(interaction(a, b))");
+        }
+
+        // The disclosure log notes merged categories by their source, and the strata themselves are never merged.
+        var categories = Factors.AsFactor(scope.Bind(factor));
+        return categories with { Name = strata.Source, Source = $"I({factor.Source})" };
+    }
+
+    /// <summary>The doubts about what the groups mean. They depend only on the formula and the schema.</summary>
+    public IEnumerable<Diagnostic> Warnings()
+    {
         if (Unit is { HasLevels: true, Name: var name } && !_areLocal)
         {
             string local = Cluster is null ? $"(1 | site:{name})" : $"cluster(site:{name})";
@@ -130,7 +141,11 @@ internal sealed class FormulaGroups(ExpressionScope scope)
             throw term.Error("a model takes one column as its groups; nested and crossed groups are not supported");
         }
 
-        _ignoresSiteColumn = IsSite(group) && scope.Has(Site);
+        if (IsSite(group) && scope.Has(Site))
+        {
+            misreadings.AddSiteColumn();
+        }
+
         return IsSite(group) ? RowExpression.One with { Name = Site } : scope.BindGroup(group.Value);
     }
 }

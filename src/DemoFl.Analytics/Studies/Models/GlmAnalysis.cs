@@ -12,6 +12,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private readonly RowExpression _outcome;
     private readonly RegressionFamily _family;
 
+    /// <summary>Null unless the outcome is written with <c>cbind</c>.</summary>
+    private readonly Trials? _trials;
+
     public GlmAnalysis(StudyQuestion question)
         : base(question)
     {
@@ -20,7 +23,13 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw Formula.Response.Error("survival times need the task cox");
         }
 
-        (_family, _outcome) = ChooseFamily(Formula.Bind(Formula.Response), question.Family);
+        _trials = Trials.Of(Scope, Formula.Response);
+        (_family, _outcome) = ChooseFamily(_trials?.Proportion ?? Formula.Bind(Formula.Response), question.Family);
+        if (_trials is not null && _family != RegressionFamily.Binomial)
+        {
+            throw Formula.Response.Error("for the counts of events and of other trials, set family to binomial; a model has one outcome");
+        }
+
         if (Formula.Groups.Random is not null && IsRobust)
         {
             throw new ExpressionException(
@@ -39,14 +48,21 @@ internal sealed class GlmAnalysis : ModelAnalysis
         }
     }
 
-    public override IEnumerable<RowExpression> Variables => [_outcome, .. Predictors];
+    public override IEnumerable<RowExpression> Variables => _trials is null ? [_outcome, .. Predictors] : Predictors;
+
+    public override IEnumerable<RowExpression> Multipliers => [.. _trials?.Counts ?? [], .. base.Multipliers];
+
+    public override IEnumerable<RowExpression> RowFactors => _trials is null ? base.RowFactors : [.. base.RowFactors, _trials.Total];
+
+    /// <summary>Whether a binomial outcome may lie between 0 and 1: a share of trials, whose number is the row's weight.</summary>
+    public bool AllowsProportions => _family == RegressionFamily.Binomial && RowFactors.Any() && !BinaryOutcome.IsOne(_outcome);
 
     /// <summary>The strata that a propensity model takes from the outcome model, unless its formula names some.</summary>
     public SiteStrata? AddedStrata { get; init; }
 
     public override RowExpression Outcome => _outcome;
 
-    public override IEnumerable<RowExpression> Events => _family == RegressionFamily.Binomial ? [_outcome] : [];
+    public override IEnumerable<RowExpression> Events => _family == RegressionFamily.Binomial && _trials is null ? [_outcome] : [];
 
     public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
 
@@ -95,7 +111,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
             strata = await Strata.CountAsync(study, design.Columns.Length, rows =>
                 stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum)
             );
-            if (_family == RegressionFamily.Binomial)
+            if (_family == RegressionFamily.Binomial && _trials is null)
             {
                 SmallStrata.Check(study, Strata, strata);
             }
@@ -108,9 +124,14 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw Dominance.RefusalOf(study);
         }
 
+        if (_trials is not null && Strata is not null)
+        {
+            SmallStrata.Check(study, Strata, strata, trials: exposureTotal);
+        }
+
         double intercept = RowFit.EffectsOf(_family, outcomeTotal / exposureTotal) - (offsetTotal / exposureTotal);
         var model = await FitAsync(study, design, intercept, withTests, SumsAtSite);
-        long? events = _family == RegressionFamily.Binomial && !IsWeighted ? (long)outcomeTotal : null;
+        long? events = _family == RegressionFamily.Binomial && !IsWeighted && _trials is null ? (long)outcomeTotal : null;
         string familyName = _family.ToString().ToLowerInvariant();
         model = model with { Family = familyName, Outcome = outcome, Events = events };
         return new GlmFit(model, _family, strata, LikelihoodConstant: -2 * saturatedLogLikelihood);
@@ -158,9 +179,10 @@ internal sealed class GlmAnalysis : ModelAnalysis
         bool isLinear = _family == RegressionFamily.Gaussian;
         string method = isLinear ? "least squares" : "maximum likelihood";
         string intercepts = Strata is null ? "without an intercept for each site" : $"with an intercept for each {Strata.Name}";
+        bool hasEvent = outcome.HasLevels || _family == RegressionFamily.Binomial;
         var model = fitted.Model with
         {
-            Event = outcome.HasLevels || _family == RegressionFamily.Binomial ? BinaryOutcome.EventOf(outcome) : null,
+            Event = _trials?.Counts[0].Name ?? (hasEvent ? BinaryOutcome.EventOf(outcome) : null),
             Ratio = fitted.Ratio,
             Remarks = [.. fitted.Model.Remarks, .. SiteRemarks()],
             Methods = [$"{TitleOf(_family)} was fitted by {method}, {intercepts}"],
@@ -187,6 +209,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private bool IsInformative(StudyRows rows, int[] stratum)
     {
         double[] values = rows[_outcome];
+        if (AllowsProportions)
+        {
+            return SiteStrata.IsInformative(_family, values, stratum);
+        }
+
         return _family == RegressionFamily.Poisson
             ? Array.Exists(stratum, row => values[row] != 0)
             : RowGroups.Varies(row => values[row], stratum);
@@ -225,11 +252,34 @@ internal sealed class GlmAnalysis : ModelAnalysis
         return HasRandomSites ? [] : ["Not adjusted for site: differences between sites count as those of groups."];
     }
 
+    /// <summary>The case weights, times the trials of <c>cbind</c>.</summary>
+    private double[] PriorWeights(Study study, StudyRows rows)
+    {
+        double[] caseWeights = CaseWeights(study, rows);
+        return _trials?.WeightsOf(rows, caseWeights) ?? caseWeights;
+    }
+
+    /// <exception cref="NoAnswerException">A value does not fit the family.</exception>
+    private double[] OutcomeValues(StudyRows rows, RowExpression outcome)
+    {
+        if (AllowsProportions && !Array.TrueForAll(rows[outcome], y => y is >= 0 and <= 1))
+        {
+            throw new NoAnswerException(
+                $"'{outcome.Name}' has values outside 0 to 1; compare it with the value that is the event, or write counts as "
+                    + "cbind(events, trials - events)"
+            );
+        }
+
+        double[] y = _family == RegressionFamily.Binomial && !AllowsProportions ? BinaryOutcome.ValuesOf(rows, outcome) : rows[outcome];
+        GlmRows.RequireValid(_family, outcome.Name, y);
+        return y;
+    }
+
     private GlmRows ModelRows(Study study, StudyRows rows, RowExpression outcome, NewtonFit fit)
     {
         var columns = Array.ConvertAll(fit.ValuesAt(rows), DesignColumn.Of);
         double[] y = rows[outcome];
-        double[] weights = CaseWeights(study, rows);
+        double[] weights = PriorWeights(study, rows);
         double[]? offsets = Formula.Offsets is [] ? null : SumOffsets(rows);
         return new GlmRows(_family, y, columns, weights, offsets) { Clusters = ClusterIds(rows), Persons = rows.Persons };
     }
@@ -249,10 +299,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <summary>A site's weighted totals of outcome, exposure and offset, for the first intercept; its saturated log-likelihood.</summary>
     private (double[] Totals, RowWeights Exposures) SiteTotals(Study study, StudyRows rows, RowExpression outcome)
     {
-        bool isBinary = _family == RegressionFamily.Binomial;
-        double[] y = isBinary ? BinaryOutcome.ValuesOf(rows, outcome) : rows[outcome];
-        GlmRows.RequireValid(_family, outcome.Name, y);
-        double[] weights = CaseWeights(study, rows);
+        double[] weights = PriorWeights(study, rows);
+        double[] y = OutcomeValues(rows, outcome);
         double[] offsets = SumOffsets(rows);
 
         // The offset of a count is the logarithm of its exposure. Other rows have an exposure of 1.
@@ -268,13 +316,16 @@ internal sealed class GlmAnalysis : ModelAnalysis
         double offsetTotal = isCount ? 0 : ColumnMath.Dot(weights, offsets);
 
         // Of a linear model, only the part that does not depend on the residual variance.
+        double[] trials = _trials is null ? weights : rows[_trials.Total];
         double saturatedLogLikelihood = 0;
         for (int row = 0; row < y.Length; row++)
         {
-            saturatedLogLikelihood +=
-                _family == RegressionFamily.Gaussian
-                    ? Math.Log(weights[row]) / 2
-                    : weights[row] * RowFit.SaturatedLogLikelihood(_family, y[row]);
+            saturatedLogLikelihood += _family switch
+            {
+                RegressionFamily.Gaussian => Math.Log(weights[row]) / 2,
+                RegressionFamily.Binomial => weights[row] / trials[row] * RowFit.SaturatedLogLikelihood(y[row], trials[row]),
+                _ => weights[row] * RowFit.SaturatedLogLikelihood(_family, y[row]),
+            };
         }
 
         return ([outcomeTotal, exposures.Total, offsetTotal, saturatedLogLikelihood], exposures);

@@ -32,6 +32,8 @@ internal abstract class ModelAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Multipliers => Formula.Offsets.Append(_weights).OfType<RowExpression>();
 
+    public override IEnumerable<RowExpression> RowFactors => _weights is null ? [] : [_weights];
+
     public override IEnumerable<RowExpression> Compared
     {
         get
@@ -78,7 +80,10 @@ internal abstract class ModelAnalysis : Analysis
             var stratumFactors = Strata?.Factors ?? [];
             var ofFormula = Formula.Terms.SelectMany(ExpandSplines);
             RowExpression[][] terms = [.. ofFormula, [Outcome], stratumFactors, intercept];
-            var weightedTerms = Array.ConvertAll(terms, term => term.Concat(multiplier).ToArray());
+
+            // With trials, the information has the product of both weights, and the score only the case weight.
+            RowExpression[][] multipliers = [.. new[] { multiplier, [.. RowFactors] }.DistinctBy(factors => factors.Length)];
+            RowExpression[][] weightedTerms = [.. multipliers.SelectMany(_ => terms, (factors, term) => term.Concat(factors).ToArray())];
             return [new Products(weightedTerms, [.. Variables]) { Groups = Formula.Groups.Averaged }];
         }
     }
@@ -190,6 +195,11 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The design, once it has passed the rules on small cells and the linear test.</summary>
     protected async Task<DesignMatrix> DesignAsync(Study study)
     {
+        foreach (var misreading in Formula.Misreadings)
+        {
+            misreading.Report(study);
+        }
+
         bool hasBaseline = Strata is not null;
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
         if (study.Counts.ChecksSites && Strata is not null && !IsOfTreatment)
@@ -219,10 +229,9 @@ internal abstract class ModelAnalysis : Analysis
         }
 
         study.Diagnostics.AddRange(Formula.Groups.Warnings());
-        study.Diagnostics.AddRange(design.WarningsOnCoding());
         await study.LoggedWeights.DeclareAsync();
         var scaled = await ScaledVariables.ScaleAsync(study.Sums, Formula, design.Variables);
-        return new DesignMatrix(Formula, scaled, hasBaseline);
+        return new DesignMatrix(Formula, scaled, hasBaseline, study.Rules.Coding);
     }
 
     /// <summary>The test of whether the outcomes of a stratum's rows can inform a slope.</summary>
@@ -237,7 +246,7 @@ internal abstract class ModelAnalysis : Analysis
     /// <param name="ofResiduals">Whether to replace the information by the outer products of the rows' scores.</param>
     public delegate LikelihoodSums ModelSums(StudyRows rows, NewtonFit fit, bool ofResiduals);
 
-    /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
+    /// <summary>The case weights. None is 0, because the cohort leaves such rows out.</summary>
     protected double[] CaseWeights(Study study, StudyRows rows)
     {
         if (_weights is null)
@@ -248,7 +257,7 @@ internal abstract class ModelAnalysis : Analysis
         double[] weights = rows[_weights];
         if (!rows.Prepared("positive", [weights], ArePositive))
         {
-            throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
+            throw new NoAnswerException($"the weights '{_weights.Name}' are negative in some rows; exclude those with a filter");
         }
 
         return weights;

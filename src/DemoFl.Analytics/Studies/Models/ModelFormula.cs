@@ -1,3 +1,4 @@
+using System.Numerics;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -6,15 +7,19 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>A model formula in the notation of R and statsmodels (Wilkinson and Rogers, Applied Statistics 22, 1973).</summary>
 internal sealed class ModelFormula
 {
-    private const int MaxVariables = 64;
     private const int MaxTerms = 100;
 
     private readonly ExpressionScope _scope;
-    private readonly string _text;
     private readonly Dictionary<string, FactorReference> _references = [];
     private readonly HashSet<string> _scaled = [];
     private readonly HashSet<string> _statedFactors = [];
-    private readonly List<RowExpression> _named = [];
+    private readonly FormulaMisreadings _misreadings = new();
+
+    /// <summary>The variables by key, in the order of their bits in a term. A <c>strata()</c> has no value until a term needs it.</summary>
+    private readonly OrderedDictionary<string, RowExpression?> _named = [];
+
+    /// <summary>The calls of <c>strata()</c> by their bits.</summary>
+    private readonly Dictionary<int, Syntax> _strata = [];
 
     /// <exception cref="ExpressionException">The formula is malformed, or does not fit the scope.</exception>
     public ModelFormula(ExpressionScope scope, string? text)
@@ -26,17 +31,16 @@ internal sealed class ModelFormula
 
         _scope = scope;
         Response = left;
-        _text = text!;
-        Groups = new FormulaGroups(scope);
-        ulong[] terms = [.. Expand(right).OrderBy(ulong.PopCount)];
-        int[] used = [.. Enumerable.Range(0, _named.Count).Where(IsUsed)];
-        Variables = Array.ConvertAll(used, i => _named[i]);
-        int[] indices = [.. Enumerable.Range(0, used.Length)];
-        Terms = Array.ConvertAll(terms, term => Array.FindAll(indices, i => Has(term, used[i])));
+        Groups = new FormulaGroups(scope, _misreadings);
+        BigInteger[] terms = [.. Expand(right).OrderBy(BigInteger.PopCount)];
+        BigInteger[] fitted = Array.FindAll(terms, HasCoefficients);
+        int[] used = [.. Enumerable.Range(0, _named.Count).Where(bit => Array.Exists(fitted, term => Has(term, bit)))];
+        Variables = Array.ConvertAll(used, bit => _named.GetAt(bit).Value ?? Groups.FactorOf(_strata[bit]));
+        Terms = Array.ConvertAll(fitted, IndicesOf);
+        TermsOfStrata = [.. terms.Except(fitted).Select(IndicesOf)];
+        _misreadings.Examine(this);
 
-        bool IsUsed(int variable) => terms.Any(term => Has(term, variable));
-
-        static bool Has(ulong term, int variable) => ((term >> variable) & 1) == 1;
+        int[] IndicesOf(BigInteger term) => [.. Enumerable.Range(0, used.Length).Where(i => Has(term, used[i]))];
     }
 
     public Syntax Response { get; }
@@ -47,7 +51,13 @@ internal sealed class ModelFormula
     /// <summary>Each term's ascending indices into <see cref="Variables"/>. Main effects come first.</summary>
     public int[][] Terms { get; }
 
+    /// <summary>The terms that have only strata, whose intercepts or baselines replace their coefficients.</summary>
+    public int[][] TermsOfStrata { get; }
+
     public FormulaGroups Groups { get; }
+
+    /// <inheritdoc cref="FormulaMisreadings"/>
+    public IEnumerable<Misreading> Misreadings => _misreadings.Found;
 
     /// <summary>
     /// The knots and columns of each variable that is written <c>ns(x, knots)</c>, by its key. Its own values are those of x.
@@ -64,8 +74,11 @@ internal sealed class ModelFormula
     /// <summary>Whether a variable is written <c>scale(x)</c>. Its values are those of x until the pooled moments are known.</summary>
     public bool IsScaled(RowExpression variable) => _scaled.Contains(variable.Key);
 
-    /// <summary>Whether a variable is written as a factor, as in <c>factor(x)</c> or <c>C(x)</c>.</summary>
-    public bool IsStatedFactor(RowExpression variable) => _statedFactors.Contains(variable.Key);
+    /// <summary>Whether a variable is a yes-or-no column of 0 and 1 that is not written as a factor. To R, it is a number.</summary>
+    public bool IsNumberInR(RowExpression variable) => HasZerosAndOnes(variable) && !_statedFactors.Contains(variable.Key);
+
+    public static bool HasZerosAndOnes(RowExpression variable) =>
+        variable is { Column.Type: FieldType.YesNo, Origin: LevelOrigin.Column, Levels: ["0", "1"] };
 
     /// <summary>Equal for formulas that have the same terms from this one on, in any order.</summary>
     public string KeyOfTerms(int first)
@@ -102,36 +115,36 @@ internal sealed class ModelFormula
         return RareCategories.Recode(variable, level => MoveToFront(level, first), levels);
     }
 
-    private static IEnumerable<ulong> Interact(ulong[] left, ulong[] right)
-    {
-        foreach (ulong term in left)
-        {
-            foreach (ulong other in right)
-            {
-                yield return term | other;
-            }
-        }
-    }
+    private static bool Has(BigInteger term, int bit) => !(term >> bit).IsEven;
 
-    private static IEnumerable<ulong> Cross(ulong[] left, ulong[] right) => left.Concat(right).Concat(Interact(left, right));
+    private static IEnumerable<BigInteger> Interact(BigInteger[] left, BigInteger[] right) =>
+        left.SelectMany(_ => right, (term, other) => term | other);
 
-    private static IEnumerable<ulong> Nest(ulong[] outer, ulong[] inner) =>
+    private static IEnumerable<BigInteger> Cross(BigInteger[] left, BigInteger[] right) => left.Concat(right).Concat(Interact(left, right));
+
+    private static IEnumerable<BigInteger> Nest(BigInteger[] outer, BigInteger[] inner) =>
         outer.Concat(Interact([outer.Aggregate((a, b) => a | b)], inner));
 
-    private static bool IsSquareOrCube(Syntax order) => order is { Kind: SyntaxKind.Number, Value: "2" or "3" };
+    /// <summary>The parts that a sum adds; the node itself if it is no sum.</summary>
+    private static IEnumerable<Syntax> Summands(Syntax syntax) =>
+        syntax switch
+        {
+            { Kind: SyntaxKind.Operator, Value: "+" } => syntax.Operands.SelectMany(Summands),
+            { Kind: SyntaxKind.Operator, Value: "-", Operands: [var kept, _] } => Summands(kept),
+            _ => [syntax],
+        };
 
-    /// <summary>The terms of <c>(a + b + c)^2</c> or <c>^3</c>: all interactions up to that order.</summary>
-    private static IEnumerable<ulong> Power(Syntax syntax, ulong[] terms, Syntax order)
+    private bool HasCoefficients(BigInteger term) => !_strata.Keys.Aggregate(term, (rest, bit) => rest & ~(BigInteger.One << bit)).IsZero;
+
+    private BigInteger[] Bounded(Syntax syntax, IEnumerable<BigInteger> terms)
     {
-        ulong[] lowerOrder = order.Value == "2" ? terms : Bounded(syntax, Cross(terms, terms));
-        return Cross(terms, lowerOrder);
+        BigInteger[] distinct = [.. terms.Distinct()];
+        bool areFew = distinct.Length <= 2 * MaxTerms && distinct.Count(HasCoefficients) <= MaxTerms;
+        return areFew ? distinct : throw syntax.Error($"it has more than {MaxTerms} terms");
     }
 
-    private static ulong[] Bounded(Syntax syntax, IEnumerable<ulong> terms) =>
-        terms.Distinct().ToArray() is { Length: <= MaxTerms } few ? few : throw syntax.Error($"it has more than {MaxTerms} terms");
-
     /// <summary>The terms, each a set of variables as a bit mask.</summary>
-    private ulong[] Expand(Syntax syntax) =>
+    private BigInteger[] Expand(Syntax syntax) =>
         Bounded(
             syntax,
             (syntax.Kind, syntax.Value, syntax.Operands) switch
@@ -143,43 +156,83 @@ internal sealed class ModelFormula
                     .. Intercept(false),
                 ],
                 (SyntaxKind.Operator, "+", [var a, var b]) => Expand(a).Concat(Expand(b)),
-                (SyntaxKind.Operator, "-", [var a, var b]) => Expand(a).Except(Factors(b)),
+                (SyntaxKind.Operator, "-", [var a, var b]) => Without(Expand(a), b),
                 (SyntaxKind.Operator, ":", [var a, var b]) => Interact(Factors(a), Factors(b)),
                 (SyntaxKind.Operator, "*", [var a, var b]) => Cross(Factors(a), Factors(b)),
                 (SyntaxKind.Operator, "/", [var a, { Kind: not SyntaxKind.Number } b]) => Nest(Factors(a), Factors(b)),
                 (SyntaxKind.Name, ".", _) => Others(),
-                (SyntaxKind.Operator, "^", [var a, var order]) when IsSquareOrCube(order) && Factors(a) is { Length: > 1 } terms => Power(
-                    syntax,
-                    terms,
-                    order
-                ),
+                (SyntaxKind.Operator, "^", [var a, { Kind: SyntaxKind.Number } order]) when Power(syntax, a, order) is { } terms => terms,
                 (SyntaxKind.Operator, "^" or "/" or "-", _) or (SyntaxKind.Number, _, _) => throw syntax.Error(
                     "put arithmetic in a formula inside I(), as in I(age^2) or I(age / 10)"
                 ),
                 (SyntaxKind.Call, "offset", [var value]) => Offset(value),
                 (SyntaxKind.Call, "ns", _) => [TermOf(Spline(syntax))],
+                (SyntaxKind.Call, "strata", _) => [TermOfStrata(syntax)],
                 _ when Groups.TryAdd(syntax) => [],
                 _ when FactorReference.IsTerm(syntax) => [TermOf(Categorical(syntax))],
-                _ => [TermOf(Bind(syntax))],
+                _ => [PlainTermOf(Bind(syntax))],
             }
         );
 
-    private ulong[] Factors(Syntax syntax) => Expand(syntax) is { Length: > 0 } terms ? terms : throw syntax.Error("expected a variable");
-
-    /// <summary>The terms of a dot: every column that the outcome does not read.</summary>
-    private IEnumerable<ulong> Others()
+    /// <summary>The terms of an operand. Stored formulas have kept the strata of a sum out of its interactions.</summary>
+    private BigInteger[] Factors(Syntax syntax)
     {
-        var read = (Response.IsCall("Surv") ? Response.Operands : [Response]).SelectMany(part => Bind(part).Fields).ToHashSet();
-        return _scope.Columns.Where(column => !read.Overlaps(column.Fields)).Select(TermOf);
+        BigInteger[] terms = Expand(syntax);
+        foreach (var strata in Summands(syntax).Where(part => part != syntax && part.IsCall("strata")))
+        {
+            terms = [.. terms.Except([TermOfStrata(strata)])];
+            _misreadings.AddStrataInSum(strata);
+        }
+
+        return terms is [] ? throw syntax.Error("expected a variable") : terms;
     }
 
-    private ulong[] Intercept(bool isPresent)
+    private BigInteger[] Without(BigInteger[] terms, Syntax removed)
+    {
+        if (removed.IsCall("strata"))
+        {
+            throw removed.Error("strata cannot be subtracted; leave them out");
+        }
+
+        BigInteger[] gone = Factors(removed);
+        BigInteger[] kept = [.. terms.Except(gone)];
+        var vanished = _named.Values.Where((_, bit) => gone.Any(term => Has(term, bit)) && !kept.Any(term => Has(term, bit)));
+        _misreadings.AddRemoval(removed, vanished.OfType<RowExpression>());
+        return kept;
+    }
+
+    /// <summary>The terms of <c>(a + b + c)^2</c>: all interactions up to that order. Null if the power looks like arithmetic.</summary>
+    private BigInteger[]? Power(Syntax syntax, Syntax operand, Syntax exponent)
+    {
+        if (!int.TryParse(exponent.Value, out int order) || order < 1 || Factors(operand) is not { Length: > 1 } terms)
+        {
+            return null;
+        }
+
+        BigInteger[] crossed = terms;
+        for (int reached = 1; reached < Math.Min(order, terms.Length); reached++)
+        {
+            crossed = Bounded(syntax, Cross(terms, crossed));
+        }
+
+        return crossed;
+    }
+
+    /// <summary>The terms of a dot: every column that the outcome does not read.</summary>
+    private IEnumerable<BigInteger> Others()
+    {
+        var outcomes = Response.IsCall("Surv") ? Response.Operands.Select(Bind) : Trials.Of(_scope, Response)?.Counts ?? [Bind(Response)];
+        var read = outcomes.SelectMany(outcome => outcome.Fields).ToHashSet();
+        return _scope.Columns.Where(column => !read.Overlaps(column.Fields)).Select(PlainTermOf);
+    }
+
+    private BigInteger[] Intercept(bool isPresent)
     {
         HasIntercept = isPresent;
         return [];
     }
 
-    private ulong[] Offset(Syntax value)
+    private BigInteger[] Offset(Syntax value)
     {
         Offsets.Add(_scope.Bind(value).RequireNumber());
         return [];
@@ -205,16 +258,28 @@ internal sealed class ModelFormula
     }
 
     /// <summary>A variable's main effect. A date counts as its days since 1970, as in R.</summary>
-    private ulong TermOf(RowExpression variable)
+    private BigInteger TermOf(RowExpression variable)
     {
-        if (!_named.Exists(known => known.Key == variable.Key))
+        _named.TryAdd(variable.Key, variable, out int bit);
+        return BigInteger.One << bit;
+    }
+
+    private BigInteger PlainTermOf(RowExpression variable)
+    {
+        _misreadings.AddSpelling(variable, isFactor: false, reference: null);
+        return TermOf(variable);
+    }
+
+    private BigInteger TermOfStrata(Syntax call)
+    {
+        string key = $"strata {string.Join(',', call.Operands.Select(factor => factor.Source))}";
+        if (_named.TryAdd(key, null, out int bit))
         {
-            _named.Add(variable);
+            Groups.TryAdd(call);
+            _strata[bit] = call;
         }
 
-        return _named.Count <= MaxVariables
-            ? 1UL << _named.FindIndex(known => known.Key == variable.Key)
-            : throw new ExpressionException(_text, $"a formula has at most {MaxVariables} variables");
+        return BigInteger.One << bit;
     }
 
     /// <summary><c>C(x)</c>, <c>C(x, Treatment("b"))</c> or <c>relevel(x, ref = "b")</c>.</summary>
@@ -229,7 +294,9 @@ internal sealed class ModelFormula
                 Source = $"factor({call.Operands[0].Source})",
             };
         _statedFactors.Add(factor.Key);
-        if (FactorReference.Of(factor, call) is { } reference)
+        var reference = FactorReference.Of(factor, call);
+        _misreadings.AddSpelling(factor, isFactor: true, reference);
+        if (reference is not null)
         {
             _references[factor.Key] = reference;
         }

@@ -16,17 +16,19 @@ internal static class SmallStrata
     /// <param name="study">The question.</param>
     /// <param name="strata">The strata.</param>
     /// <param name="count">Their number at all sites.</param>
+    /// <param name="trials">The trials at all sites, if a row has several; otherwise null.</param>
     /// <exception cref="StudyRefusal">The strata are too small.</exception>
-    public static void Check(Study study, SiteStrata strata, long count)
+    public static void Check(Study study, SiteStrata strata, long count, double? trials = null)
     {
-        double size = (double)study.Counts.Rows / count;
+        double size = (trials ?? study.Counts.Rows) / count;
         if (size >= WarnedBelow || !strata.Keys.Any())
         {
             return;
         }
 
         string finding =
-            $"strata of {strata.Name} have {size:0.#} rows on average, and an intercept for each of such small strata exaggerates "
+            $"strata of {strata.Name} have {size:0.#} {(trials is null ? "rows" : "trials")} on average, "
+            + "and an intercept for each of such small strata exaggerates "
             + "odds ratios. Use fewer strata. For matched sets with one case each, the task cox gives the conditional estimate: "
             + "keep the terms, and write the outcome as Surv(2 - case, case), where case is 1 or 0";
 

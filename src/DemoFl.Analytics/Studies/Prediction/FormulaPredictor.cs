@@ -28,7 +28,7 @@ internal sealed class FormulaPredictor
             Filter = model.Where is { } condition ? scope.Bind(condition).RequireCondition() : null;
             Formula = new ModelFormula(scope, model.Formula);
             Times = model.Family == FormulaModel.Cox ? SurvivalOutcome.Of(scope, Formula.Response) : null;
-            Outcome = Times?.Event ?? Formula.Bind(Formula.Response);
+            Outcome = Times?.Event ?? Trials.Of(scope, Formula.Response)?.Proportion ?? Formula.Bind(Formula.Response);
         }
         catch (ExpressionException e)
         {
@@ -40,11 +40,7 @@ internal sealed class FormulaPredictor
             model.Variables.Length == Formula.Variables.Length && !model.Variables.Contains(null) && !model.Coefficients.Contains(null)
         );
         Outcome = model.Outcome.Apply(Outcome);
-        _columns = new DesignMatrix(
-            Formula,
-            [.. model.Variables.Zip(Formula.Variables, (coding, v) => coding.Apply(v))],
-            IsRelative
-        ).Columns;
+        _columns = CodedColumns();
         int width = _columns.Length;
         Require(model.Coefficients.Length == width);
         Require(model.Covariance is not { } matrix || (matrix.Length == width && matrix.All(row => row?.Length == width)));
@@ -111,6 +107,15 @@ internal sealed class FormulaPredictor
         }
 
         return Math.Sqrt(Math.Max(0, x.Zip(product, (a, b) => a * b).Sum()));
+    }
+
+    /// <summary>The design's columns. The names of the coefficients tell whether they are coded as in R, or as by release 8.</summary>
+    private RowExpression[] CodedColumns()
+    {
+        RowExpression[] variables = [.. Model.Variables.Zip(Formula.Variables, (coding, variable) => coding.Apply(variable))];
+        var columns = new DesignMatrix(Formula, variables, IsRelative, RCoding.Of).Columns;
+        bool areAsInR = columns.Select(column => column.Name).SequenceEqual(Model.Coefficients.Select(coefficient => coefficient.Term));
+        return areAsInR ? columns : new DesignMatrix(Formula, variables, IsRelative, Release8Study.CodingOf).Columns;
     }
 
     private static void Require(bool holds)

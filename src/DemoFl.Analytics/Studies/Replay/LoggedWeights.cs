@@ -45,7 +45,11 @@ internal sealed class LoggedWeights(Analysis analysis, Cohort cohort, PooledSums
         var complete = cohort.Selecting.Concat(products.Complete).Select(variable => variable.Source).Where(text => text is not "");
         var terms = products.Terms.Select(term => Array.ConvertAll(term, VariableOf));
         var summedFields = products.Values.SelectMany(variable => variable.Fields);
-        return new WeightSet([.. complete.Distinct()], [.. terms], [.. summedFields.Distinct()]) { Groups = products.Groups };
+        return new WeightSet([.. complete.Distinct()], [.. terms], [.. summedFields.Distinct()])
+        {
+            Groups = products.Groups,
+            NonZero = cohort.NonZero is [] ? null : Array.ConvertAll(cohort.NonZero, weight => weight.Source),
+        };
     }
 
     private WeightVariable VariableOf(RowExpression variable) =>

@@ -17,7 +17,7 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
 {
     public const int Current = 2;
 
-    public const int CurrentRevision = 4;
+    public const int CurrentRevision = 5;
 
     /// <summary>
     /// The version of the coordinator's rules within the format, set by the first round. Nodes of release 4 ignore it, so a revision may

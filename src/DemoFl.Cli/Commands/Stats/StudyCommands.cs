@@ -118,7 +118,7 @@ internal static class StudyCommands
             ]
         );
 
-    private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
+    private static Option<string?> Weights() => Text("--weights", "A column or expression of case weights; 0 omits a row.");
 
     private static Option<bool> BySite() => new("--by-site") { Description = "Add each site's own figures, if every owner consents." };
 

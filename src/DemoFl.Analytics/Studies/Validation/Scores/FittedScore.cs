@@ -41,6 +41,10 @@ internal sealed class FittedScore : ScoreSource
             Outcome = ValidatedOutcome.Of(analysis.Scope, text, family);
             _observed = [.. Outcome.Variables];
         }
+        else if (_formula is not null && _formula.Formula.Response.IsCall("cbind"))
+        {
+            throw _formula.Formula.Response.Error("a validation needs one trial in each row; set outcome to a yes-or-no column");
+        }
         else
         {
             var own = new ValidatedOutcome(family, _modelled) { Times = _formula?.Times };
