@@ -155,7 +155,7 @@ def repeated_visits(random, is_broken):
     task, outcome, call = random.choice([
         ("regression", "time", f"clustered(lm(time ~ x), {name})"),
         ("cox", "Surv(time, event)", f"coxph(Surv(time, event) ~ x + strata(site), cluster = {name})")])
-    return Case(rows, {"task": task, "formula": f"{outcome} ~ {terms}"}, call, "Some persons have several rows")
+    return Case(rows, {"task": task, "formula": f"{outcome} ~ {terms}"}, call, "persons have several rows")
 
 
 KINDS = (

@@ -39,8 +39,7 @@ internal static class StatisticsResult
 
         if (plan.State.Persons.HasFlag(PersonFindings.Repeats))
         {
-            var repeats = StudyCodes.PersonsRepeat.Of($"Some persons have several rows. {UnitOfCounts}");
-            result = result with { Diagnostics = [.. result.Diagnostics, repeats] };
+            result = result.With([], $"Some persons have several rows. {UnitOfCounts}");
         }
 
         return plan.State.Persons.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;

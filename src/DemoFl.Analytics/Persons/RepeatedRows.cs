@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Counts a question's persons, and warns if its method takes the rows of one person as independent.</summary>
+/// <summary>Counts a question's persons, and keeps its method from taking the rows of one person as independent.</summary>
 internal static class RepeatedRows
 {
     /// <summary>Adds the persons to the counts of rows. It asks for nothing if no table has repeats, or a node cannot count them.</summary>
@@ -18,21 +18,41 @@ internal static class RepeatedRows
         return counts with { Persons = (long)persons[0] };
     }
 
-    /// <summary>Warns if the method ignores the repeats. The study has the counts of <see cref="CountPersonsAsync"/>.</summary>
-    public static async Task WarnAsync(Study study)
+    /// <summary>
+    /// The study, with <see cref="CohortCounts.HasDependentRows"/> if its tests and intervals would ignore the repeats. It must have the
+    /// counts of <see cref="CountPersonsAsync"/>.
+    /// </summary>
+    /// <exception cref="StudyRefusal">The method has no result without those tests and intervals.</exception>
+    public static async Task<Study> CheckAsync(Study study)
     {
-        if (study.Counts.HasRepeats && study.Analysis.AdviceOnRepeats is { } advice && await AreIgnoredAsync(study))
+        if (!study.Counts.HasRepeats || study.Analysis.AdviceOnRepeats is not { } advice || !await AreIgnoredAsync(study))
         {
-            string counts = study.Counts.Persons is { } persons
-                ? $" ({study.Counts.Rows:N0} rows of {persons:N0} persons)"
-                : " in a site's table";
-            study.Diagnostics.Add(
-                StudyCodes.PersonsRepeat.Of(
-                    $"Some persons have several rows{counts}. These count as independent, so intervals and p-values can be much too small. "
-                        + advice
-                )
-            );
+            return study;
         }
+
+        string counts = study.Counts.Persons is { } persons ? $"({study.Counts.Rows:N0} rows of {persons:N0} persons)" : "in a site's table";
+        string finding = $"persons have several rows {counts}";
+        if (study.State.Question.IndependentRows)
+        {
+            study.Diagnostics.Add(StudyCodes.PersonsRepeat.Of($"Some {finding}. These count as independent, as the job says."));
+            return study;
+        }
+
+        if (!study.Rules.RefusesMisreadings)
+        {
+            string text = $"Some {finding}. These count as independent, so intervals and p-values can be much too small. Ask again.";
+            study.Diagnostics.Add(StudyCodes.PersonsRepeat.Of(text) with { Severity = DiagnosticSeverity.Warning });
+            return study;
+        }
+
+        string remedy = $"{advice} If a person's rows are independent, set independent-rows";
+        if (study.Analysis is not (TableOne or ValidationAnalysis))
+        {
+            throw new StudyRefusal($"some {finding}, so the intervals and p-values would be too small. {remedy}");
+        }
+
+        study.Diagnostics.Add(StudyCodes.PersonsRepeat.Of($"Some {finding}, so tests and intervals are left out. {remedy}."));
+        return study.With(study.Counts with { HasDependentRows = true });
     }
 
     /// <summary>The result with the number of persons, if that is not the number of rows.</summary>

@@ -114,7 +114,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         await NewtonRounds.IterateAsync(study, [fit], scales.SumsOf);
         var regression = Regression.Of(scales, fit);
         study = study.With(await RepeatedRows.CountPersonsAsync(study.Sums, study.Counts with { Rows = scales.Rows }));
-        await RepeatedRows.WarnAsync(study);
+        study = await RepeatedRows.CheckAsync(study);
         var result = RegressionResult.Of(regression, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Diagnostics);
         if (moments.CountsEmptySites && !study.Counts.PersonFindings.HasFlag(PersonFindings.EarlierNode))
         {

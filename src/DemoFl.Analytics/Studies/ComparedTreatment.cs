@@ -73,7 +73,7 @@ internal sealed class ComparedTreatment
     /// <summary>The distinct values of the treatment and a variable in the rows that may pass the filter; null if unknown.</summary>
     private (double Arm, double Value)[]? PairsOf(RowExpression variable)
     {
-        if (FilteredRows(_treatment, variable) is not { } rows)
+        if (_rows.Filtered(_treatment, variable) is not { } rows)
         {
             return null;
         }
@@ -85,36 +85,11 @@ internal sealed class ComparedTreatment
         return [.. valid.Distinct()];
     }
 
-    /// <summary>The categories of a variable that may pass the filter; none if they are unknown.</summary>
-    private string[] KeptLevelsOf(RowExpression variable)
-    {
-        HashSet<double> kept = [.. (FilteredRows(variable) ?? []).Select(row => variable.Evaluate(row))];
-        return [.. variable.Levels.Where((_, level) => kept.Contains(level))];
-    }
-
-    /// <summary>The representative rows of these variables that may pass the filter; null if unknown.</summary>
-    private IEnumerable<double[]>? FilteredRows(params RowExpression[] variables)
-    {
-        int[] fields = [.. variables.SelectMany(variable => variable.Fields)];
-        ProbedExpression[] compared = [.. variables.Select(_rows.Probe)];
-
-        // A condition that is left out only admits more rows.
-        ProbedExpression[] filters = [];
-        foreach (var part in _rows.Conjuncts().Select(_rows.Probe).Where(part => part.Expression.Fields.Overlaps(fields)))
-        {
-            filters = _rows.For([.. compared, .. filters, part]) is null ? filters : [.. filters, part];
-        }
-
-        return _rows.For([.. compared, .. filters])?.Where(Passes);
-
-        bool Passes(double[] row) => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1);
-    }
-
     /// <param name="cause">The fault.</param>
     /// <param name="groups">The variable that has more groups than the treatment, if any.</param>
     private ExpressionException Refusal(string cause, RowExpression? groups)
     {
-        if (groups is not { Levels.Length: > 2 } || KeptLevelsOf(groups) is not [var first, var second, .. var further])
+        if (groups is not { Levels.Length: > 2 } || _rows.KeptLevelsOf(groups) is not [var first, var second, .. var further])
         {
             string others = groups is null ? "" : $", in place of '{groups.Name}'";
             return new(_treatment.Name, $"{cause}; write the same yes-or-no treatment in propensity and in {ComparingKey}{others}");

@@ -69,6 +69,31 @@ internal sealed class RepresentativeRows(Analysis analysis)
         return rows;
     }
 
+    /// <summary>The categories of a variable that may pass the filter; null if they are unknown.</summary>
+    public string[]? KeptLevelsOf(RowExpression variable)
+    {
+        var kept = Filtered(variable)?.Select(row => variable.Evaluate(row)).ToHashSet();
+        return kept is null ? null : [.. variable.Levels.Where((_, level) => kept.Contains(level))];
+    }
+
+    /// <summary>The rows for these variables that may pass the filter; null if unknown.</summary>
+    public IEnumerable<double[]>? Filtered(params RowExpression[] variables)
+    {
+        int[] fields = [.. variables.SelectMany(variable => variable.Fields)];
+        ProbedExpression[] compared = [.. variables.Select(Probe)];
+
+        // A condition that is left out only admits more rows.
+        ProbedExpression[] filters = [];
+        foreach (var part in Conjuncts().Select(Probe).Where(part => part.Expression.Fields.Overlaps(fields)))
+        {
+            filters = For([.. compared, .. filters, part]) is null ? filters : [.. filters, part];
+        }
+
+        return For([.. compared, .. filters])?.Where(Passes);
+
+        bool Passes(double[] row) => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1);
+    }
+
     private static double[] With(double[] row, int field, double value)
     {
         double[] copy = [.. row];

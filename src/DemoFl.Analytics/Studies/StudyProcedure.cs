@@ -77,7 +77,7 @@ internal static class StudyProcedure
         EmptyFollowUp.Warn(study, counts.WithoutFollowUp);
 
         study = study.With(await RepeatedRows.CountPersonsAsync(study.Sums, counts));
-        await RepeatedRows.WarnAsync(study);
+        study = await RepeatedRows.CheckAsync(study);
         await UndefinedRows.WarnAsync(study);
         await MissingRows.WarnAsync(study, counts.Missing.Rows, counts.HasFurtherCounts);
         return study.Analysis.Propensity is { } propensity ? study.With(await PropensityFit.RunAsync(study, propensity)) : study;

@@ -26,6 +26,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
 
     public string? Competing { get; init; }
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IndependentRows { get; init; }
+
     public string? PhTest { get; init; }
     public string? Propensity { get; init; }
     public string? MaxWeight { get; init; }

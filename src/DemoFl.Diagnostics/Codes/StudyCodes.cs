@@ -75,9 +75,13 @@ internal static class StudyCodes
     public static readonly DiagnosticCode PersonsRepeat = new(
         "persons-repeat",
         Analyst,
-        "Some persons have several rows, which count as independent. Intervals and p-values can be much too small.",
+        "Some persons have several rows. Table 1 and a validation then have no tests and intervals, unless the job sets "
+            + "`independent-rows`. It is a warning in a stored result that has them without that key.",
         "Filter to one row for each person, or use a model with `cluster()` or a random intercept."
-    );
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
 
     public static readonly DiagnosticCode ValuesUndefined = new(
         "values-undefined",
@@ -262,7 +266,8 @@ internal static class StudyCodes
     public static readonly DiagnosticCode EventNamedCensoring = new(
         "event-named-censoring",
         Analyst,
-        "The event column is named like a censoring flag, such as `CNSR`, whose 1 usually means that there was no event.",
+        "A stored result's event column is named like a censoring flag, such as `CNSR`, whose 1 usually means that there was no event. "
+            + "A new job is refused.",
         "Name the event, as in `Surv(AVAL, CNSR == 0)`."
     );
 
@@ -291,8 +296,8 @@ internal static class StudyCodes
     public static readonly DiagnosticCode GroupsSpanSites = new(
         "groups-span-sites",
         Analyst,
-        "All sites share the categories of a grouping column. A group that spans sites counts once at each, so standard errors can be "
-            + "much too small.",
+        "In a stored result, a group may span sites. It then counts once at each, so standard errors can be much too small. "
+            + "A new job is refused.",
         "If every group lies within one site, write `site:COLUMN` for the group."
     );
 
@@ -384,7 +389,7 @@ internal static class StudyCodes
     public static readonly DiagnosticCode CategoriesUnknownToModel = new(
         "categories-unknown-to-model",
         Analyst,
-        "The job's schema has categories that the validated model lacks. Such values count as missing.",
+        "A stored validation counted the categories that its model lacks as missing. A new job is refused.",
         "Name the categories as in the model's schema, or filter those rows out."
     );
 

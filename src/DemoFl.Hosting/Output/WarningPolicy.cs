@@ -13,7 +13,7 @@ internal static class WarningPolicy
     public static string[] IgnoredCodes(IEnumerable<string> values)
     {
         string[] codes = [.. values.SelectMany(value => value.Split(',', StringSplitOptions.TrimEntries))];
-        if (Array.Find(codes, code => DiagnosticCatalog.Find(code) is null) is not { } unknown)
+        if (codes.Except(RetiredCodes.Names).FirstOrDefault(code => DiagnosticCatalog.Find(code) is null) is not { } unknown)
         {
             return codes;
         }

@@ -6,7 +6,7 @@ import dataclasses
 import difflib
 from typing import Any, Dict, FrozenSet, Iterable, List, Mapping, Tuple
 
-from ._codes import CODES
+from ._codes import CODES, RETIRED
 from ._compatibility import is_interrupted_fit
 from .diagnostics import Diagnostic
 from .errors import Error
@@ -43,7 +43,7 @@ def known_codes(names: Iterable[str]) -> FrozenSet[str]:
         raise TypeError(f"ignore_warnings= takes a list of codes, such as ['seed-repeats'], not a {type(names).__name__}")
     codes = [names] if isinstance(names, str) else list(names)
     for code in codes:
-        if code not in CODES:
+        if code not in CODES and code not in RETIRED:
             nearest = difflib.get_close_matches(str(code).lower(), CODES, n=1, cutoff=0.5)
             advice = f" Did you mean '{nearest[0]}'?" if nearest else ""
             raise Error(f"No warning has the code {code!r}.{advice} See docs/reference/diagnostics.md.", 2)

@@ -21,6 +21,7 @@ internal static class DiagnosticsPage
         raise an exception that has the result. A command fails only on the warnings that it sees, so `job submit` needs `--wait` for
         those of the job's rounds, and a dry run cannot foresee them. An unknown code is an error before any work.
 
+        A result that DemoFl knows to be wrong is refused, and no ignore list changes that.
         An ignored code is not printed and fails nothing, but it is still recorded: in `report.json`, in a result's files, in the output of
         `--json` and on the owner's page. The options apply to the one command or call, so an analyst cannot silence an owner's warning.
 
@@ -52,7 +53,15 @@ internal static class DiagnosticsPage
 
         """;
 
-    public static string Write() => Introduction + string.Concat(DiagnosticCatalog.Topics.Select(Section)) + GeneratedPage.Footer;
+    private static IEnumerable<string> Retired => RetiredCodes.Names.Order(StringComparer.Ordinal);
+
+    public static string Write()
+    {
+        string retired =
+            "\n## Retired codes\n\nThese cases now get the right result or a refusal. An ignore list may name them, which has no effect:\n"
+            + $"{string.Join(", ", Retired.Select(name => $"`{name}`"))}.\n";
+        return Introduction + string.Concat(DiagnosticCatalog.Topics.Select(Section)) + retired + GeneratedPage.Footer;
+    }
 
     public static string WritePython()
     {
@@ -63,7 +72,8 @@ internal static class DiagnosticsPage
             .Select(code =>
                 $"    \"{code.Name}\": (\"{DiagnosticJson.NameOf(code.Severity)}\", \"{DiagnosticJson.NameOf(code.Audience)}\"),\n"
             );
-        return $"\"\"\"{Summary}\"\"\"\n\nCODES = {{\n{string.Concat(rows)}}}\n";
+        string retired = string.Concat(Retired.Select(name => $"    \"{name}\",\n"));
+        return $"\"\"\"{Summary}\"\"\"\n\nCODES = {{\n{string.Concat(rows)}}}\n\nRETIRED = {{\n{retired}}}\n";
     }
 
     private static string Section(DiagnosticCatalog.Topic topic)

@@ -16,7 +16,7 @@ public sealed class DiagnosticCatalogTests
         string[] names = [.. DiagnosticCatalog.All.Select(code => code.Name)];
 
         Assert.NotEmpty(names);
-        Assert.Distinct(names);
+        Assert.Distinct([.. names, .. RetiredCodes.Names]);
         Assert.Empty(Declarations.Select(NameOf).Except(names));
         Assert.All(names, name => Assert.Matches("^[a-z][a-z0-9]*(-[a-z0-9]+)*$", name));
     }

@@ -38,10 +38,19 @@ public sealed class ModelAssumptionTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("regression | formula=ill ~ smoker + strata(ward)", "18.2 rows on average")]
     [InlineData("regression | formula=days ~ smoker + cluster(ward)", "write cluster(site:ward)")]
     [InlineData("regression | formula=days ~ smoker + (1|ward)", "write (1 | site:ward)")]
     [InlineData("cox | formula=Surv(days, ill) ~ smoker + cluster(ward)", "may span sites")]
+    public async Task Ask_GroupsThatMaySpanSites_IsRefusedBeforeAnyRound(string question, string words)
+    {
+        var refusal = await Assert.ThrowsAnyAsync<FormatException>(() => AskAsync(question));
+
+        Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(Sites.Seen);
+    }
+
+    [Theory]
+    [InlineData("regression | formula=ill ~ smoker + strata(ward)", "18.2 rows on average")]
     [InlineData("regression | formula=days ~ smoker + cluster(site:ward) | where=ward not in ['a', 'b']", "only 27 groups")]
     [InlineData("regression | formula=pair ~ smoker + (1|site:ward) | where=ward not in ['a', 'b']", "only 27 groups")]
     [InlineData("validate | score=days + smoker | outcome=Surv(entered, left, ill)", "'entered' equals 'left' in 60 rows")]

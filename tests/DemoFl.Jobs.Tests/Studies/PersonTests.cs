@@ -168,18 +168,57 @@ public sealed class PersonTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("regression | formula=level ~ weight", true)]
-    [InlineData("regression | columns=weight", true)]
-    [InlineData("regression | formula=level ~ weight + cluster(days)", true)]
-    [InlineData("regression | formula=level ~ weight + cluster(patient_id)", false)]
-    [InlineData("regression | formula=level ~ weight + (1|patient_id)", false)]
-    [InlineData("regression | formula=level ~ weight | where=visit == 1", false)]
-    [InlineData("cox | formula=Surv(visit, days, died) ~ weight", false)]
-    [InlineData("cox | formula=Surv(visit, days, fell) ~ weight", true)]
-    [InlineData("table-one | columns=weight", false)]
-    [InlineData("validate | formula=fell ~ weight + cluster(patient_id) | folds=2", true)]
-    public async Task Ask_RepeatedRows_WarnOnlyIfTheyCountAsIndependent(string job, bool warns) =>
-        Assert.Equal(warns, (await Sites.AskAsync($"{job} | level=audited")).ToText().Contains(Repeats, StringComparison.Ordinal));
+    [InlineData("regression | formula=level ~ weight")]
+    [InlineData("regression | columns=weight")]
+    [InlineData("regression | formula=level ~ weight + cluster(days)")]
+    [InlineData("cox | formula=Surv(visit, days, fell) ~ weight")]
+    [InlineData("survival | formula=Surv(days, fell) ~ died")]
+    public async Task Ask_RepeatedRowsThatWouldCountAsIndependent_AreRefusedUnlessTheJobSaysSo(string job)
+    {
+        Assert.StartsWith(Repeats, await Sites.RefusalAsync($"{job} | level=audited"), StringComparison.OrdinalIgnoreCase);
+
+        var result = await Sites.AskAsync($"{job} | level=audited | independent-rows=true");
+
+        Assert.Equal(DiagnosticSeverity.Note, Assert.Single(result.Diagnostics, found => found.Code == "persons-repeat").Severity);
+    }
+
+    [Theory]
+    [InlineData("regression | formula=level ~ weight + cluster(patient_id)")]
+    [InlineData("regression | formula=level ~ weight + (1|patient_id)")]
+    [InlineData("regression | formula=level ~ weight | where=visit == 1")]
+    [InlineData("cox | formula=Surv(visit, days, died) ~ weight")]
+    [InlineData("table-one | columns=weight")]
+    public async Task Ask_RepeatedRowsThatTheMethodAllowsFor_HasNoFinding(string job) =>
+        Assert.DoesNotContain(Repeats, (await Sites.AskAsync($"{job} | level=audited")).ToText(), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("table-one | by=died | columns=weight,fell", "tests", "smd", "p")]
+    [InlineData("validate | formula=fell ~ weight + cluster(patient_id) | folds=2", "measures", "estimate", "low")]
+    public async Task Ask_DescriptionOfRepeatedRows_LeavesOutOnlyTheInference(string job, string table, string estimate, string inference)
+    {
+        var result = await Sites.AskAsync($"{job} | level=audited");
+        var declared = await Sites.AskAsync($"{job} | level=audited | independent-rows=true");
+
+        Assert.Equal(declared.Column(table, estimate), result.Column(table, estimate));
+        Assert.All(result.Column(table, inference), value => Assert.Equal(double.NaN, value));
+        Assert.True(double.IsFinite(declared.Column(table, inference)[0]));
+        Assert.Contains("tests and intervals are left out", result.ToText(), StringComparison.Ordinal);
+        Assert.Empty(result.Diagnostics.WarningTexts());
+    }
+
+    [Fact]
+    public async Task Ask_AStoredQuestionThatIgnoredRepeats_KeepsItsResultAndWarns()
+    {
+        const string Job = "regression | formula=level ~ weight | level=audited";
+        var declared = await Sites.AskAsync($"{Job} | independent-rows=true");
+        var begun = StudyState.In(Sites.Seen[0].State.Content);
+        var stored = begun with { Revision = 4, Question = begun.Question with { IndependentRows = false } };
+
+        var result = await Sites.AskAsync(Job, stored: stored.ToState());
+
+        Assert.Equal(declared.Column("coefficients", "p"), result.Column("coefficients", "p"));
+        Assert.StartsWith(Repeats, Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("strict")]

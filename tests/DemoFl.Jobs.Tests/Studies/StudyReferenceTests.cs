@@ -16,20 +16,18 @@ public sealed class StudyReferenceTests : InMemoryFolderTests
     [MemberData(nameof(Questions))]
     public async Task Ask_AtAudited_EqualsR(string question)
     {
+        bool ignoresPatients = !Trials.ContainsKey(question) && !question.Contains("patient", StringComparison.Ordinal);
+
         var result = await (Trials.ContainsKey(question) ? Trial.In(Folder) : Trial.VisitsIn(Folder)).AskAsync(
-            $"{question} | level=audited"
+            $"{question} | level=audited | independent-rows={ignoresPatients}"
         );
 
         // lme4 is good to a thousandth of a standard error, the smallest of which is 0.05.
         Func<double, double> toleranceOf = Mixed.ContainsKey(question) ? _ => 5e-5 : value => 1e-6 * Math.Clamp(Math.Abs(value), 1e-3, 100);
-        bool ignoresPatients = !Trials.ContainsKey(question) && !question.Contains("patient", StringComparison.Ordinal);
-        Assert.Equal(
-            ignoresPatients ? ["Some persons have several rows"] : [],
-            result
-                .Diagnostics.WarningTexts()
-                .Where(w => !w.Contains("are truncated at 2.3", StringComparison.Ordinal))
-                .Where(w => !w.StartsWith("The sites differ both in 'time' and 'visits'", StringComparison.Ordinal))
-                .Select(w => w.Split(" (")[0])
+        Assert.Equal(ignoresPatients, result.Diagnostics.Any(found => found.Code == "persons-repeat"));
+        Assert.All(
+            result.Diagnostics.WarningTexts(),
+            warning => Assert.Matches(@"are truncated at 2\.3|^The sites differ both in 'time' and 'visits'", warning)
         );
         Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>
             Assert.Equal(

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Truth;
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Studies;
@@ -9,18 +9,46 @@ namespace DemoFl.Jobs.Tests.Studies;
 public sealed partial class TrialReportTests
 {
     [Theory]
-    [InlineData("CNSR", "CNSR", true)]
-    [InlineData("os_censored", "os_censored", true)]
-    [InlineData("CNSR", "CNSR == 0", false)]
-    [InlineData("not_censored", "not_censored", false)]
-    public void Cox_EventNamedLikeCensoring_WarnsUnlessItsValueIsNamed(string column, string happened, bool warns)
+    [InlineData("cox", "CNSR")]
+    [InlineData("survival", "os_censored")]
+    public void Ask_EventNamedLikeCensoring_IsRefusedUntilItsValueIsNamed(string task, string column)
     {
-        var question = Population.Question("cox", $"Surv(weeks, {happened}) ~ treated");
-        question = question with { Schema = question.Schema.Replace("died", column, StringComparison.Ordinal) };
+        var refusal = Assert.Throws<FormatException>(() => QuestionCheck.Require(QuestionOn(task, column, column)));
 
-        var result = StudyEngine.Run(question, TruthTests.Alike.Draw(1)).Result!;
+        Assert.EndsWith($"write {column} == 0 or {column} == 1.", refusal.Message, StringComparison.Ordinal);
+        QuestionCheck.Require(QuestionOn(task, column, $"{column} == 0"));
+        QuestionCheck.Require(QuestionOn(task, column, $"{column} == 1"));
+        QuestionCheck.Require(QuestionOn(task, "not_censored", "not_censored"));
+    }
 
-        Assert.Equal(warns, result.Diagnostics.Any(found => found.Code == "event-named-censoring"));
+    [Fact]
+    public void Replay_AStoredQuestionWithAnEventNamedLikeCensoring_Warns()
+    {
+        var result = StudyEngine.Run(QuestionOn("cox", "CNSR", "CNSR"), TruthTests.Alike.Draw(1)).Result!;
+
+        Assert.Contains(result.Diagnostics, found => found.Code == "event-named-censoring");
+    }
+
+    /// <summary>Three deviations of the noise, which it exceeds once in 300 counts, are 7.05 rows at three sites.</summary>
+    [Theory]
+    [InlineData(12, false)]
+    [InlineData(25, true)]
+    public void TableOne_ANoisyCountOfIncompleteRows_WarnsOnlyIfNoiseCannotExplainIt(int noisyCount, bool warns)
+    {
+        var question = Population.Question("table-one", null) with { IsStrict = true, By = "treated", Columns = "score" };
+        var state = StudyEngine.Run(question, TruthTests.Alike.Draw(1)).State;
+        state.Sums[2][1] = noisyCount;
+
+        var result = StudyReplay.Run(state).Result!;
+
+        Assert.Equal(noisyCount, (long)result.Details["missing"]!);
+        Assert.Equal(warns, result.Diagnostics.Any(found => found.Code == "complete-cases-only"));
+    }
+
+    private static StudyQuestion QuestionOn(string task, string column, string happened)
+    {
+        var question = Population.Question(task, $"Surv(weeks, {happened}) ~ treated");
+        return question with { Schema = question.Schema.Replace("died", column, StringComparison.Ordinal) };
     }
 
     [Theory]

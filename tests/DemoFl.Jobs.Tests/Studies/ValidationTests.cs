@@ -25,7 +25,7 @@ public sealed class ValidationTests : InMemoryFolderTests
         string fitted = Cases[job]["fitted"] is { } fit ? $" | fitted={await FitAsync(sites, (string)fit[0]!)}" : "";
 
         var result = await sites.AskAsync(
-            $"validate | {job}{fitted}{(job.Contains("level", StringComparison.Ordinal) ? "" : " | level=audited")}"
+            $"validate | {job}{fitted} | independent-rows=true{(job.Contains("level", StringComparison.Ordinal) ? "" : " | level=audited")}"
         );
 
         var expected = Cases[job]["measures"]!.AsObject();
@@ -45,8 +45,7 @@ public sealed class ValidationTests : InMemoryFolderTests
             }
         }
 
-        string[] warnings = job.Contains("cluster(", StringComparison.Ordinal) ? ["Some persons have several rows"] : [];
-        Assert.Equal(warnings, result.Diagnostics.WarningTexts().Select(warning => warning.Split(" (")[0]));
+        Assert.Empty(result.Diagnostics.WarningTexts());
         Assert.Contains("<svg", FigureFile.Of(result.Figure), StringComparison.Ordinal);
     }
 
@@ -134,6 +133,27 @@ public sealed class ValidationTests : InMemoryFolderTests
             (await Assert.ThrowsAnyAsync<FormatException>(() => others.AskAsync(job))).Message,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task Validate_ACategoryThatTheModelLacks_IsRefusedUntilItsRowsAreLeftOut()
+    {
+        var sites = Trial.In(Folder);
+        string job = $"validate | fitted={await FitAsync(sites, "regression | formula=died ~ stage + age")} | level=audited";
+        string schema = """
+            {"fields": [{"name": "died", "type": "integer", "constraints": {"minimum": 0, "maximum": 1}},
+              {"name": "age", "type": "number"}, {"name": "stage", "type": "string", "categories": ["I", "II", "3"]}]}
+            """;
+        string header = "id,arm,stage,age,marker,w,entry,time,died,exit,visits,score";
+        var tables = sites.Rows.Select(rows => rows.Select(row => row.Replace(",III,", ",3,", StringComparison.Ordinal)).Prepend(header));
+        var others = new Hospitals(Folder, schema, [.. tables.Select(rows => rows.ToArray())]) { KeepsBooks = false };
+
+        var refusal = await Assert.ThrowsAnyAsync<FormatException>(() => others.AskAsync(job));
+        var result = await others.AskAsync($"{job} | where=stage != '3'");
+
+        Assert.Contains("does not know '3' of 'stage'", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(result.Diagnostics);
+        Assert.Equal(sites.Rows.Sum(rows => rows.Count(row => row.Split(',')[2] != "III")), (long)result.Details["rows"]!);
     }
 
     [Fact]

@@ -31,6 +31,9 @@ internal sealed record CohortCounts(PersonFindings PersonFindings)
     /// <summary>Whether a person is known to have several. Every node then knows the further rounds that count persons.</summary>
     public bool CountsPersons => Persons < Rows;
 
+    /// <summary>Whether the method's tests and intervals would take one person's rows as independent, and must be left out.</summary>
+    public bool HasDependentRows { get; init; }
+
     /// <summary>Whether <see cref="RowCountRound"/> has been summed, in which the nodes say which optional rounds they know.</summary>
     public bool AreNodesKnown { get; init; }
 

@@ -65,7 +65,7 @@ internal static class RowCountRound
             [
                 further == sites ? -rows : rows,
                 missing,
-                study.SmallCells.IsSome(counts[2] >> SiteBits) ? counts[2] : counts[2] & SiteMask,
+                study.SmallCells.IsSurelySome(counts[2] >> SiteBits) ? counts[2] : counts[2] & SiteMask,
             ];
             return checking == sites && withFlow != sites ? [.. kept, checking] : kept;
         }

@@ -20,7 +20,7 @@ internal static class UndefinedRows
         );
         foreach (var (variable, count) in computed.Zip(await study.Sums.AskAsync(round)))
         {
-            if (study.SmallCells.IsSome((long)count))
+            if (study.SmallCells.IsSurelySome((long)count))
             {
                 if (variable.Origin == LevelOrigin.Range)
                 {

@@ -89,7 +89,7 @@ internal sealed class TableOne : Analysis
         }
 
         await study.LoggedWeights.DeclareAsync();
-        if (study.IsStrict && study.SmallCells.IsSome(study.Counts.Missing.Rows))
+        if (study.IsStrict && study.SmallCells.IsSurelySome(study.Counts.Missing.Rows))
         {
             study.Diagnostics.Add(
                 StudyCodes.CompleteCasesOnly.Of(

@@ -20,6 +20,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
     private readonly List<object?[]> _numbers = [];
     private readonly List<object?[]> _categories = [];
     private readonly List<object?[]> _tests = [];
+    private readonly bool _hasTests = by is not null && !study.Counts.HasDependentRows;
 
     /// <summary>Two significant digits of the standard deviation, and at least one decimal.</summary>
     public static string FormatOf(GroupMoments all) => $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all.StandardDeviation)), 1, 15)}";
@@ -112,8 +113,12 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             quartiles += " Those with ~ come from noisy counts, so their last digit is uncertain; the table 'numbers' has their ranges.";
         }
 
-        string tests =
-            $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
+        string comparisons = "SMD: standardised mean difference.";
+        if (_hasTests)
+        {
+            comparisons += $" Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
+        }
+
         return new TaskResult(
             $"Table 1{(by is null ? "" : $" by {study.Labels.Of(by)}")}{(study.IsStrict ? " (complete cases)" : "")}",
             tables
@@ -121,7 +126,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         {
             Shown = [printed],
             Methods = [.. Methods()],
-            Notes = by is null ? [quartiles] : [tests, quartiles],
+            Notes = by is null ? [quartiles] : [comparisons, quartiles],
         };
     }
 
@@ -163,13 +168,13 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         {
             yield return "Numeric variables were summarised by means, standard deviations and quartiles"
                 + (study.IsStrict ? " from noisy counts" : "")
-                + (by is null ? "" : $", and compared by {(sizes.Length == 2 ? "Welch's t-test" : "analysis of variance")}");
+                + (_hasTests ? $", and compared by {(sizes.Length == 2 ? "Welch's t-test" : "analysis of variance")}" : "");
         }
 
         if (_categories.Count > 0)
         {
             yield return "Categorical variables were summarised by counts and percentages"
-                + (by is null ? "" : ", and compared by chi-squared tests without continuity correction");
+                + (_hasTests ? ", and compared by chi-squared tests without continuity correction" : "");
         }
     }
 
@@ -193,10 +198,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         if (by is not null)
         {
             var (smd, test) = compare();
-            _tests.Add([variable.Name, smd, .. test.Cells]);
+            _tests.Add([variable.Name, smd, .. _hasTests ? test.Cells : new object?[TestResult.Columns.Length]]);
             string difference = double.IsFinite(smd) ? $"{smd:0.000}" : ResultTable.TextOf(smd);
             _lines[^1][^2] = double.IsNaN(smd) ? "undefined" : difference;
-            _lines[^1][^1] = TestResult.TextOf(test.P);
+            _lines[^1][^1] = _hasTests ? TestResult.TextOf(test.P) : "";
             if (double.IsInfinity(smd))
             {
                 study.Diagnostics.Add(

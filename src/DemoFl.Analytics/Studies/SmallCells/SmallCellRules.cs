@@ -91,4 +91,7 @@ internal sealed class SmallCellRules(StudyState state, RowExpression? unit, Coho
 
     /// <summary>Whether a count differs from zero by more than its noise.</summary>
     public bool IsSome(long count) => count > (HasNoise ? 3 * _thresholds.Deviation : 0);
+
+    /// <summary>The same for a warning or a refusal, which noise alone gives at most once in 100,000 counts of zero.</summary>
+    public bool IsSurelySome(long count) => count > (HasNoise ? _thresholds.Threshold() - MinRows : 0);
 }

@@ -69,24 +69,33 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
     public SurvivalOutcome Oriented(Study study)
     {
-        var happened = BinaryOutcome.Oriented(study, Event, followsWords: true);
-        bool isFlag = happened.Type != FieldType.Category || Synonyms.OfAnswer(happened.Levels[1]) is "yes" or "1";
-        if (isFlag && happened.Column is { } column && EventWords.NamesCensoring(column.Name))
+        if (CensoringFlag(Event) is { } finding)
         {
-            string[] values = happened.Type == FieldType.Category ? [.. happened.Levels.Select(level => $"\"{level}\"")] : ["0", "1"];
-            study.Diagnostics.Add(
-                StudyCodes.EventNamedCensoring.Of(
-                    column.Name,
-                    $"'{column.Name}' is named like a censoring flag, but its {values[1]} counts as the event. If that means censored, "
-                        + $"write {Event.Name} == {values[0]}. Otherwise write {Event.Name} == {values[1]}."
-                )
-            );
+            study.Diagnostics.Add(finding);
         }
 
         return this with
         {
-            Event = happened,
+            Event = BinaryOutcome.Oriented(study, Event, followsWords: true),
         };
+    }
+
+    /// <summary>The finding that an event is a yes-or-no column named like a censoring flag; otherwise null.</summary>
+    public static Diagnostic? CensoringFlag(RowExpression happened)
+    {
+        bool isCategory = happened.Type == FieldType.Category;
+        bool isFlag = !isCategory || happened.Levels.Any(level => Synonyms.OfAnswer(level) is "yes" or "1");
+        if (!isFlag || happened.Column is not { } column || !EventWords.NamesCensoring(column.Name))
+        {
+            return null;
+        }
+
+        string[] values = isCategory ? [.. happened.Levels.Select(level => $"\"{level}\"")] : ["0", "1"];
+        return StudyCodes.EventNamedCensoring.Of(
+            column.Name,
+            $"'{column.Name}' is named like a censoring flag, but stands in the place of the event. "
+                + $"Say which value is the event: write {happened.Name} == {values[0]} or {happened.Name} == {values[1]}."
+        );
     }
 
     /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>

@@ -54,6 +54,8 @@ internal sealed class ValidationAnalysis : Analysis
 
     public bool IsWrittenScore(RowExpression expression) => _source is PublishedScore written && written.ScoreKey == expression.Key;
 
+    public IEnumerable<Diagnostic> UnknownCategories() => _source is FittedScore fitted ? fitted.UnknownCategories(this) : [];
+
     public override async Task<StudyFindings> RunAsync(Study study)
     {
         if (!study.Rules.SupportsValidation)
@@ -71,6 +73,7 @@ internal sealed class ValidationAnalysis : Analysis
             .. outcome.IsBinary ? [await RocArea.PooledAsync(study, scored, bins, groups)] : (Measure[])[],
             .. await ScoreMeasures.OfAsync(Summation.Pooled(study), scored, bins),
         ];
+        measures = Shown(study, measures);
         if (Array.Exists(measures, measure => measure is { Name: ScoreMeasures.Slope, Value: double.NaN }))
         {
             study.Diagnostics.Add(
@@ -109,12 +112,16 @@ internal sealed class ValidationAnalysis : Analysis
                 ["outcomeEvent"] = events is null ? null : outcome.Event,
                 ["bins"] = bins.Sizes.Length,
             },
-            Notes = [.. scored.Notes, .. Notes(scored, bins, groups, events)],
+            Notes = [.. scored.Notes, .. Notes(study, scored, bins, groups, events)],
             Figure = groups.Figure(),
             Model = scored.Model,
         };
         return new StudyFindings(study, result) { BySite = bySite };
     }
+
+    /// <summary>The errors take the rows as independent, so they are left out if those are not.</summary>
+    private static Measure[] Shown(Study study, Measure[] measures) =>
+        study.Counts.HasDependentRows ? Array.ConvertAll(measures, measure => new Measure(measure.Name, measure.Value)) : measures;
 
     private static object?[] PrintedRow(Measure measure)
     {
@@ -141,11 +148,11 @@ internal sealed class ValidationAnalysis : Analysis
         {
             // Sums at one site are at hand, so the task has completed.
             var others = ScoreMeasures.OfAsync(Summation.At(rows), scored, bins).GetAwaiter().GetResult();
-            return outcome.IsBinary ? [RocArea.At(rows, scored), .. others] : others;
+            return Shown(study, outcome.IsBinary ? [RocArea.At(rows, scored), .. others] : others);
         }
     }
 
-    private IEnumerable<string> Notes(ScoredRows scored, ScoreBins bins, RiskGroups groups, long? events)
+    private IEnumerable<string> Notes(Study study, ScoredRows scored, ScoreBins bins, RiskGroups groups, long? events)
     {
         if (scored.Outcome.IsBinary)
         {
@@ -170,7 +177,7 @@ internal sealed class ValidationAnalysis : Analysis
             yield return "The rows do not suffice for two groups, so there is no figure.";
         }
 
-        if (Unit is not null)
+        if (Unit is not null && !study.Counts.HasDependentRows)
         {
             yield return $"Intervals take the rows of one {Unit.Name} as independent.";
         }

@@ -124,6 +124,9 @@ internal static class StudyCommands
 
     private static Option<bool> Robust() => new("--robust") { Description = "Report robust (sandwich) standard errors." };
 
+    private static Option<bool> IndependentRows() =>
+        new("--independent-rows") { Description = "Let tests and intervals take several rows of one person as independent." };
+
     private static Option<string?> Text(string name, string description, bool isRequired = false) =>
         new(name) { Description = description, Required = isRequired };
 
@@ -147,9 +150,10 @@ internal static class StudyCommands
     {
         var command = new Command(task, description);
         var question = new TableQueryOptions(task, minRows) { Cohort = new() };
-        Array.ForEach(own, command.Options.Add);
+        Option[] options = [.. own, IndependentRows()];
+        Array.ForEach(options, command.Options.Add);
         question.AddTo(command);
-        command.SetAction((parsed, _) => question.RunAsync(parsed, KeysOf(parsed, own)));
+        command.SetAction((parsed, _) => question.RunAsync(parsed, KeysOf(parsed, options)));
         return command;
     }
 

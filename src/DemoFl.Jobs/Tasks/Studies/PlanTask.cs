@@ -164,7 +164,7 @@ internal sealed class PlanTask : QueryTask
 
         int CheckedWordsOf(PlannedQuestion question)
         {
-            ComparedTreatment.Require(plan.QuestionOf(question));
+            QuestionCheck.Require(plan.QuestionOf(question));
             return plan.MaxWordsOf(question);
         }
     }

@@ -19,6 +19,7 @@ internal sealed class RegressionTask : StudyTask
         StudyKeys.Formula,
         StudyKeys.Weights,
         StudyKeys.Robust,
+        StudyKeys.IndependentRows,
         StudyKeys.Propensity,
         StudyKeys.MaxWeight,
         StudyKeys.Estimand,
@@ -53,7 +54,8 @@ internal sealed class RegressionTask : StudyTask
             StudyKeys.Propensity,
             StudyKeys.MaxWeight,
         ];
-        bool hasFlag = values.Get(StudyKeys.Robust) || values.Get(SiteKeys.BySite) || values.Get(StudyKeys.Estimand) != Propensity.Ate;
+        JobSetting<bool>[] flags = [StudyKeys.Robust, StudyKeys.IndependentRows, SiteKeys.BySite];
+        bool hasFlag = flags.Any(values.Get) || values.Get(StudyKeys.Estimand) != Propensity.Ate;
         if (hasFlag || values.IsInProject() || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
         {
             return base.Create(values);

@@ -24,6 +24,10 @@ internal static class StudyKeys
     );
     public static readonly JobSetting<string> Weights = QueryKey.Expression("weights", "COLUMN or EXPRESSION", "case weights; 0 omits a row");
     public static readonly JobSetting<bool> Robust = QueryKey.Flag("robust", "sandwich standard errors");
+    public static readonly JobSetting<bool> IndependentRows = QueryKey.Flag(
+        "independent-rows",
+        "tests and intervals may take several rows of one person as independent"
+    );
     public static readonly JobSetting<string> Propensity = QueryKey.Expression(
         "propensity",
         "TREATMENT ~ TERMS",

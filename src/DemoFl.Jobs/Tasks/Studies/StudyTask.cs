@@ -11,7 +11,7 @@ namespace DemoFl.Jobs;
 internal abstract class StudyTask : QueryTask
 {
     public override IReadOnlyList<string> SharedKeys =>
-        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), .. WeightingKeys];
+        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), StudyKeys.IndependentRows.Key, .. WeightingKeys];
 
     public override bool CanSettle => true;
 
@@ -36,6 +36,7 @@ internal abstract class StudyTask : QueryTask
             Family = values.TextOf(StudyKeys.Family),
             Weights = values.TextOf(StudyKeys.Weights),
             Robust = values.Get(StudyKeys.Robust),
+            IndependentRows = values.Get(StudyKeys.IndependentRows),
             Columns = values.TextOf(StudyKeys.Columns),
             By = values.TextOf(StudyKeys.By),
             Step = values.TextOf(StudyKeys.Step),
@@ -72,7 +73,7 @@ internal abstract class StudyTask : QueryTask
         }
 
         var question = QuestionOf(values);
-        ComparedTreatment.Require(question);
+        QuestionCheck.Require(question);
         var run = new StudyRun(question, [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values))
         {
             IsBySite = values.Get(SiteKeys.BySite),

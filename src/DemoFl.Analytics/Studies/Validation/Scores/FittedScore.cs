@@ -113,12 +113,16 @@ internal sealed class FittedScore : ScoreSource
         }
     }
 
+    /// <inheritdoc cref="ModelColumns.UnknownCategories"/>
+    public IEnumerable<Diagnostic> UnknownCategories(Analysis analysis) =>
+        _columns.UnknownCategories(FieldsIn(analysis), new RepresentativeRows(analysis));
+
     public override async Task<ScoredRows> ScoreAsync(Study study)
     {
         await study.LoggedWeights.DeclareAsync();
         bool hasOwnOutcome = study.State.Question.Outcome is null;
-        int[] fields = [.. _inputs.Select(input => input.Field), .. hasOwnOutcome ? _modelled.Fields : []];
-        study.Diagnostics.AddRange([.. _columns.WarningsFor(fields), .. _columns.UnitWarningsFor(fields), .. _formula?.Warnings ?? []]);
+        study.Diagnostics.AddRange(UnknownCategories(study.Analysis));
+        study.Diagnostics.AddRange([.. _columns.UnitWarningsFor(FieldsIn(study.Analysis)), .. _formula?.Warnings ?? []]);
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
         string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(
@@ -131,6 +135,10 @@ internal sealed class FittedScore : ScoreSource
             Notes = ["The measures are optimistic if the model was fitted on these rows."],
         };
     }
+
+    /// <summary>The model's fields that the question reads.</summary>
+    private int[] FieldsIn(Analysis analysis) =>
+        [.. _inputs.Select(input => input.Field), .. analysis.Question.Outcome is null ? _modelled.Fields : []];
 
     /// <summary>The outcome in the order of the model's two categories; null if it has others.</summary>
     private ValidatedOutcome? WithModelsEvent()

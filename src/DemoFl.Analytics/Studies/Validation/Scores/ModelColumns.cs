@@ -27,7 +27,7 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
         return scope.Bind(new Syntax(SyntaxKind.Name, name, name));
     }
 
-    /// <summary>The same with the model's numbers of categories. A category that the model does not know is missing.</summary>
+    /// <summary>The same with the model's numbers of categories. One that the model does not know is its <c>rareAs</c>, or missing.</summary>
     /// <exception cref="ExpressionException">There is none, or it has another type.</exception>
     public RowExpression InputOf(int field)
     {
@@ -52,19 +52,33 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
             throw new ExpressionException(own.Name, $"the model needs {kind} here; give the column that type in the schema");
         }
 
-        return IsMatchedByName(own, column) ? RareCategories.Recode(column, level => codes[level], own.Levels) : column;
+        int rare = own.RareAs is { } category ? IndexOf(own, category) : -1;
+        int[] read = Array.ConvertAll(codes, code => code >= 0 ? code : rare);
+        return IsMatchedByName(own, column) ? RareCategories.Recode(column, level => read[level], own.Levels) : column;
     }
 
-    /// <summary>A warning for each field with categories that the model does not know.</summary>
-    public IEnumerable<Diagnostic> WarningsFor(IEnumerable<int> fields) =>
-        from field in fields.Distinct()
-        let unknown = UnknownOf(field)
-        where unknown is not []
-        select StudyCodes.CategoriesUnknownToModel.Of(
-            model.Fields[field].Name,
-            $"The model does not know {Quoted(unknown)} of '{model.Fields[field].Name}', only {Quoted(model.Fields[field].Levels)}. "
-                + "Any such values count as missing."
-        );
+    /// <summary>A finding for each field whose rows may have a category for which the model has no rule.</summary>
+    public IEnumerable<Diagnostic> UnknownCategories(IEnumerable<int> fields, RepresentativeRows rows)
+    {
+        foreach (int field in fields.Distinct())
+        {
+            var own = model.Fields[field];
+            string[] unknown = own.RareAs is null ? UnknownOf(field) : [];
+            if (unknown is not [] && rows.KeptLevelsOf(ColumnOf(field)) is { } kept)
+            {
+                unknown = [.. unknown.Intersect(kept)];
+            }
+
+            if (unknown is not [])
+            {
+                yield return StudyCodes.CategoriesUnknownToModel.Of(
+                    own.Name,
+                    $"The model does not know {Quoted(unknown)} of '{own.Name}', only {Quoted(own.Levels)}. "
+                        + "Name the categories as the model does, or leave those rows out with where."
+                );
+            }
+        }
+    }
 
     /// <summary>A warning for each field that has a unit in only one schema, unless its name gives the same.</summary>
     public IEnumerable<Diagnostic> UnitWarningsFor(IEnumerable<int> fields)
