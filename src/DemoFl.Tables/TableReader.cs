@@ -46,6 +46,12 @@ public sealed partial class TableReader : IDisposable
             ?? throw Malformed("the line could be a header or data; say header=yes or header=no");
         _row = rows[Math.Max(0, _heading.Rows - 1)];
         HeadingLine = _row.Line;
+        bool mayHaveRuler = HasNames && !HasNulls && rows.Length > _heading.Rows + 1;
+        if (mayHaveRuler && LayoutRow.IsShortRuler(rows[_heading.Rows], rows[_heading.Rows + 1]))
+        {
+            _heading = _heading with { Rows = _heading.Rows + 1 };
+        }
+
         SecondHeadingLine = new HeadingFinder(rows).ContinuesBelow(_heading) ? rows[_heading.Rows].Line : null;
         for (int i = 0; i < _heading.Rows; i++)
         {
@@ -242,7 +248,7 @@ public sealed partial class TableReader : IDisposable
             return true;
         }
 
-        while (_source.Read(_next))
+        while (ReadFromSource(_next))
         {
             if (!_next.IsBlankFrom(0) || IsKept(_next.Count))
             {
@@ -255,10 +261,24 @@ public sealed partial class TableReader : IDisposable
         bool IsKept(int cells) => KeepsBlankRows && cells >= _heading.Width && _source is not SheetRows;
     }
 
+    /// <summary>Reads the next row that is not layout. A format with nulls of its own has only data.</summary>
+    private bool ReadFromSource(Row row)
+    {
+        while (_source.Read(row))
+        {
+            if (HasNulls || !LayoutRow.Is(row))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private void LookAhead()
     {
         int cells = 0;
-        for (var row = new Row(); _first.Count < FirstLookRows && cells < FirstLookCells && _source.Read(row); )
+        for (var row = new Row(); _first.Count < FirstLookRows && cells < FirstLookCells && ReadFromSource(row); )
         {
             if (!row.IsBlankFrom(0))
             {

@@ -33,7 +33,8 @@ def ask_sites(host, run, keys, data, members=0):
 class StudySites:
     """`faults` are those of the draft.
 
-    The owners add the categories that it may not publish, and say that NA is missing where it asks. They answer no other question.
+    The owners add the categories that it may not publish, say that NA is missing where it asks, and that no number is a code.
+    They answer no other question.
     With an even seed they say that each row is a person. Otherwise the product must find the patients by itself.
     """
 
@@ -114,3 +115,5 @@ class StudySites:
             labels = {value if isinstance(value, str) else f"{value:g}" for value in values}
             field["categories"] = drafted + sorted(labels - set(drafted))
         field.pop("rareAs", None)
+        if "missing-value code?" in field.get("question", ""):
+            del field["question"]

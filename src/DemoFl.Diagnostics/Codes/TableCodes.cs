@@ -8,7 +8,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode SchemaQuestionOpen = new(
         "schema-question-open",
         Analyst,
-        "A column that the job uses still has a `question` in the schema, so its values may be misread.",
+        "A column that the job uses still has a `question` in the schema, so its values may be misread. If it asks about a "
+            + "missing-value code or a unit, a site that has such values refuses the job.",
         "Answer the question in the schema, and remove it."
     );
 
@@ -46,7 +47,7 @@ internal static class TableCodes
     public static readonly DiagnosticCode SecondHeaderRow = new(
         "second-header-row",
         Owner,
-        "The first row of data has words above columns of numbers, like a second row of the header.",
+        "The first row of data has words above columns of numbers, like a second row of the header. It is skipped.",
         "Remove the row, or join the two. If it is data, set `keepFirstRow` in the mapping."
     );
 
@@ -75,14 +76,16 @@ internal static class TableCodes
     public static readonly DiagnosticCode DecimalMarkAssumed = new(
         "decimal-mark-assumed",
         Owner,
-        "Nothing in a column shows whether a number such as 1.250 has a decimal point. It is read as having one.",
-        "If the point separates thousands, append `,decimal=comma` to the table's path."
+        "Nothing in a column shows whether a number such as 1.250 has a decimal point. It is read as having one, but a job without "
+            + "an epsilon refuses such a file if it has semicolons.",
+        "If the point separates thousands, append `,decimal=comma` to the table's path, and otherwise `,decimal=point`."
     );
 
     public static readonly DiagnosticCode MissingCodeSuspected = new(
         "missing-code-suspected",
         Owner,
-        "A number or a date that often stands for a missing value, such as -999, is read as a value.",
+        "A number or a date that often stands for a missing value, such as -1, is read as a value. A job without an epsilon refuses "
+            + "an evident one, such as -999 among positive numbers.",
         "List it under `missing` in the column's mapping. If it is a real value, set `\"asWritten\": true` there."
     );
 
@@ -96,7 +99,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode TwoDigitYear = new(
         "two-digit-year",
         Owner,
-        "A date is read as lying in the future, because two-digit years run from 1969 to 2068.",
+        "A date is read as lying in the future, because two-digit years run from 1969 to 2068. A job without an epsilon refuses "
+            + "one that is more than ten years ahead.",
         "Export years with four digits. If the date is right, put `\"asWritten\": true` into the column's mapping."
     );
 

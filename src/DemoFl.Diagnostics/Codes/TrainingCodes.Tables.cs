@@ -142,34 +142,6 @@ internal static partial class TrainingCodes
         "Begin a new run with a `schema`, on an upgraded server."
     );
 
-    public static readonly DiagnosticCode MappingOmitted = new(
-        "mapping-omitted",
-        Owner,
-        "A table was checked with a mapping that changes its values, but is read without it.",
-        "Append `,mapping=FILE` to its path. If it needs none, run `demofl data check` without `--mapping` and `--out`."
-    );
-
-    public static readonly DiagnosticCode MappingNeedsSchema = new(
-        "mapping-needs-schema",
-        Owner,
-        "Without a schema, a column is read as written, and not by its mapping.",
-        "Use a job or a model with a schema."
-    );
-
-    public static readonly DiagnosticCode MappingNotCopied = new(
-        "mapping-not-copied",
-        Owner,
-        "A table's cells are copied without the changes that its mapping makes.",
-        "Give the copies a mapping with these changes too."
-    );
-
-    public static readonly DiagnosticCode MappingBypassed = new(
-        "mapping-bypassed",
-        Owner,
-        "A job names a column as the file does, so the column is counted in the file's own unit or codes.",
-        "Ask for the column by the name that the mapping gives it."
-    );
-
     public static readonly DiagnosticCode TreeBinsCrowded = new(
         "tree-bins-crowded",
         Analyst,

@@ -30,6 +30,13 @@ internal sealed class LocalDataset : NodeDataset
         _parties = parties;
         _turns = turns;
         Datasets.Check(source.Spec, source.Limits);
+        if (source.IsTable && Datasets.MappingPathOf(source.Spec) is null && source.LogPlaceOf(0) is { } place)
+        {
+            // The check of a read-only table is recorded in the state folder.
+            var (path, options) = Datasets.TableOf(source.Spec);
+            CheckedMapping.RequireNone(path, options, place.InState);
+        }
+
         var loaded = source.IsTable ? null : source.Load(parties.Count, job: null);
         source.Partition.Require(parties.Count);
         _loaded = isForOneJob || source.Place is null ? loaded : null;

@@ -4,51 +4,81 @@ using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
-/// <summary>A file beside a table that names the mapping of its last <c>demofl data check</c>, if that mapping changes values.</summary>
+/// <summary>A file beside a table that names the mapping of its last <c>demofl data check</c>, so that it is not forgotten.</summary>
 internal static class CheckedMapping
 {
-    /// <param name="book">The path of the disclosure log beside the table.</param>
-    /// <param name="file">The mapping's path; null after a check without such a mapping.</param>
+    /// <param name="book">The path of the table's disclosure log.</param>
+    /// <param name="file">The mapping's path; null after a check without a mapping.</param>
     public static void Write(string book, string? file)
     {
         if (file is not null)
         {
             DurableFile.WriteShared(PathOf(book), stream => stream.Write(Encoding.UTF8.GetBytes(Path.GetFullPath(file))));
         }
-        else
+        else if (File.Exists(PathOf(book)))
         {
             File.Delete(PathOf(book));
         }
     }
 
-    /// <summary>Warns the owner if a table that is read without a mapping was checked with one.</summary>
-    public static void WarnIfOmitted(string table)
+    /// <summary>Refuses to read a table without a mapping if the one with which it was checked would read it otherwise.</summary>
+    /// <param name="table">The table's path.</param>
+    /// <param name="options">The format options that are given with it.</param>
+    /// <param name="book">The disclosure log of a read-only table; null for the one beside the table.</param>
+    /// <exception cref="MisfitException">The mapping is needed.</exception>
+    public static void RequireNone(string table, TableOptions options, string? book = null)
     {
-        if (Path.Exists(table) && Read(table) is { } mapping)
+        if (!Path.Exists(table))
         {
-            TableRead.Warn(
-                table,
-                TrainingCodes.MappingOmitted.Of(
-                    $"It was checked with a mapping that changes its values, but is read without it. Append ,mapping={mapping} "
-                        + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
-                )
-            );
+            return;
+        }
+
+        string marker = PathOf(book ?? OwnerTableSource.BookOf(table, parts: 1, part: 0));
+        if (!File.Exists(marker))
+        {
+            return;
+        }
+
+        string file = File.ReadAllText(marker);
+        if (!File.Exists(file) || IsNeeded(TableMapping.Read(file), table, options))
+        {
+            throw new MisfitException(
+                $"{table} was checked with a mapping that changes how it is read, but is given without one. Append ,mapping={file} "
+                    + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
+            )
+            {
+                Told = "its table was checked with a mapping, but its node runs without it; its owner must restart the node with the mapping",
+                IsIndependentOfRows = true,
+            };
         }
     }
 
     private static string PathOf(string book) => $"{book}.mapping";
 
-    private static string? Read(string table)
+    private static bool IsNeeded(TableMapping mapping, string path, TableOptions options)
     {
-        try
+        bool isOfAnotherSheet = mapping.Options.Sheet is { } sheet && (options.Sheet ?? sheet) != sheet;
+        if (isOfAnotherSheet)
         {
-            string path = PathOf(OwnerTableSource.BookOf(table, parts: 1, part: 0));
-            return File.Exists(path) ? File.ReadAllText(path) : null;
+            return false;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+
+        bool changesRows = mapping.KeepsTotals || mapping.KeepsFirstRow || mapping.Complete(options) != options;
+        if (changesRows || mapping.Fields.Values.Any(entry => entry.ChangesValues))
         {
-            // A reminder must not keep the table from being read.
-            return null;
+            return true;
         }
+
+        var renamed = mapping.Fields.Where(entry => entry.Value.Column is not null).ToArray();
+        if (renamed is [])
+        {
+            return false;
+        }
+
+        // A column that is merely absent is refused anyway, but another one of the field's name would be read in its place.
+        using var table = TableReader.Open(path, options with { HasNames = true });
+        return renamed.Any(entry => IsOtherColumn(SchemaRows.ColumnOf(table, entry.Key, mapped: null), entry.Value.Column!));
+
+        bool IsOtherColumn(int column, string meant) => column >= 0 && column != table.IndexOf(meant);
     }
 }

@@ -82,6 +82,11 @@ internal sealed class CsvSet
         if (_scaling == Scaling.Standard)
             return null;
         var mapping = HasMapping ? TableMapping.Read(_mappingPath) : TableMapping.None;
+        if (mapping.Fields.Values.Any(entry => entry.ChangesValues))
+            throw new InvalidDataException(
+                $"{_path}: cells are copied as they are written, so the copies would lack the changes of {_mappingPath}. "
+                    + "Leave mapping= out here, and give that mapping with each copy."
+            );
         var options = mapping.Complete(_options);
         using var table = TableExamples.Open(_path, _label, options);
         var withHeader = table.HasNames ? options with { HasNames = true } : options;
@@ -91,13 +96,6 @@ internal sealed class CsvSet
         var copy = new TableCopy(table, rows, labelColumn, _classes, keepsOrder, person);
         foreach (var note in rows.RowNotes())
             TableRead.Warn(_path, note);
-        if (mapping.Fields.Values.Any(entry => entry.ChangesValues))
-            TableRead.Warn(
-                _path,
-                TrainingCodes.MappingNotCopied.Of(
-                    "Its cells are copied without the mapping's changes, so the copies need these changes in a mapping too."
-                )
-            );
         return (copy, SplitAndScale(copy.Labels, DatasetLimits.None));
     }
 
@@ -269,7 +267,7 @@ internal sealed class CsvSet
     /// <summary>The format options, completed by those saved in the mapping.</summary>
     private TableOptions MappedOptions() => HasMapping ? TableMapping.Read(_mappingPath).Complete(_options) : _options;
 
-    /// <summary>The format options for reading cells as they are written. Warns of the mapping's changes, which are lost.</summary>
+    /// <summary>The format options for reading cells as they are written. Refuses a mapping whose changes would be lost.</summary>
     private TableOptions OptionsWithoutSchema(DatasetLimits limits)
     {
         var mapping = ReadMapping();
@@ -277,13 +275,14 @@ internal sealed class CsvSet
         {
             bool isAllowed = limits.Columns?.Contains(entry.Column ?? name) ?? true;
             if (entry.ChangesValues && isAllowed)
-                TableRead.Warn(
-                    _path,
-                    TrainingCodes.MappingNeedsSchema.Of(
-                        name,
-                        $"Without a schema, '{name}' is read as written, and not by its mapping. Use a job or model with a schema."
-                    )
-                );
+                throw new MisfitException(
+                    $"{_path}: its mapping changes the values of '{name}', which only a job or model with a schema applies. "
+                        + "Use one with a schema, or remove that entry from the mapping."
+                )
+                {
+                    Told = "its table needs its owner's mapping, which applies only with a schema; set schema in the job",
+                    IsIndependentOfRows = true,
+                };
         }
 
         return mapping.Complete(_options);
@@ -293,7 +292,7 @@ internal sealed class CsvSet
     {
         if (HasMapping)
             return TableMapping.Read(_mappingPath);
-        CheckedMapping.WarnIfOmitted(_path);
+        CheckedMapping.RequireNone(_path, _options);
         return TableMapping.None;
     }
 

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 internal static class NamedColumn
 {
     /// <summary>Opens a table with the mapping's entries for these fields, which may have the agreed names or the file's.</summary>
-    /// <exception cref="NoAnswerException">A column is not allowed, or is recoded. Neither depends on a cell.</exception>
+    /// <exception cref="NoAnswerException">A column is not allowed, or is converted or recoded. Neither depends on a cell.</exception>
     public static SchemaRows Open(string path, TableSchema schema, TableMapping mapping, TableOptions options, DatasetLimits limits)
     {
         var entries = TableMapping.None.Fields;
@@ -19,15 +19,14 @@ internal static class NamedColumn
                 throw new NoAnswerException($"its owner does not let the column '{name}' be read");
             }
 
-            // The file's own name, such as temp_f, stands for the file's own unit.
+            // Under the file's own name, such as temp, other sites may have another unit.
             bool isRenamed = NameKey.FindColumn([agreed], name) < 0;
-            if (isRenamed && (entry.Converts || !entry.Codes.IsEmpty))
+            if (isRenamed && entry.Converts)
             {
-                string text = $"'{name}' is counted in this file's own unit or codes. The mapping converts it only as '{agreed}'.";
-                TableRead.Warn(path, TrainingCodes.MappingBypassed.Of(name, text));
-                entry = entry with { Factor = 1, Offset = 0 };
+                throw new NoAnswerException($"its mapping converts '{name}' to another unit; ask for the column by its name in the schema");
             }
-            else if (!entry.Codes.IsEmpty)
+
+            if (!entry.Codes.IsEmpty)
             {
                 throw new NoAnswerException($"its mapping reads '{name}' as categories; count them with the task statistics");
             }

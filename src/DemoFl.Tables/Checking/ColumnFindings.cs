@@ -75,6 +75,8 @@ internal static class ColumnFindings
             MisfitKind.TooSmall or MisfitKind.TooLarge =>
                 $"{has}, {Beyond(field, kind)}: {UnitQuestion.Of(field, survey.NumbersOf(schema.Fields.IndexOf(field)))
                 ?? $"correct it, put it into MAPPING as \"missing\", or have the bounds widened by {Extend}."}",
+            MisfitKind.CategoryOrMissing => $"{has}: a category, or a missing value? "
+                + "Add it to the schema's \"categories\", or put it into MAPPING as \"missing\".",
             MisfitKind.NoLevel when Array.Exists(misfits, m => MissingCodes.IsWord(m.Cell) || m.Cell == "-1") =>
                 $"{has}, but its categories are {Levels(field)}: a category, or a missing value? "
                     + "Add it to the schema's \"categories\", or put it into MAPPING as \"codes\" or \"missing\".",

@@ -3,18 +3,6 @@ namespace DemoFl.Tables;
 /// <summary>Cells that fit the schema, but may not mean what they are read as.</summary>
 internal static class Doubts
 {
-    /// <summary>Markers that the owner must declare either missing or a category.</summary>
-    public static IEnumerable<Finding> Questions(TableSchema schema, FileSurvey survey)
-    {
-        foreach (var ((field, cell), count) in survey.Markers)
-        {
-            if (!MissingCodes.IsNone(cell))
-            {
-                yield return OfMarker(schema.Fields[field], cell, count);
-            }
-        }
-    }
-
     /// <summary>Warnings that do not keep the file from being used.</summary>
     public static IEnumerable<Diagnostic> Notes(TableSchema schema, FileSurvey survey)
     {
@@ -27,12 +15,6 @@ internal static class Doubts
                     + $"first in line {line}. Remove duplicates if they are errors."
                     + (survey.Misfits.Persons?.Find() is null ? " If it identifies a person, name its column with --person." : "")
             );
-        }
-
-        foreach (var ((field, cell), count) in survey.Markers.Where(m => MissingCodes.IsNone(m.Key.Cell)))
-        {
-            var marker = OfMarker(schema.Fields[field], cell, count);
-            yield return TableCodes.MissingMarkerAmbiguous.Of($"{marker.Field}: {cell}", marker.Text);
         }
 
         foreach (var rare in survey.Misfits.Rare.GroupBy(m => m.Field.Name))
@@ -67,14 +49,7 @@ internal static class Doubts
             ? TableCodes.DecimalMarkAssumed.Of(
                 table.Columns[column],
                 $"'{table.Columns[column]}' has '{cell}', read with a decimal point. "
-                    + "If the point separates thousands, append ,decimal=comma to the path."
+                    + "If the point separates thousands, append ,decimal=comma to the path, and otherwise ,decimal=point."
             )
             : null;
-
-    private static Finding OfMarker(SchemaField field, string cell, long count) =>
-        new(
-            field.Name,
-            $"'{field.Name}' has '{cell}' in {ColumnFindings.Rows(count)}: a category, or a missing value? "
-                + "Add it to the schema's \"categories\", or put it into MAPPING as \"missing\"."
-        );
 }

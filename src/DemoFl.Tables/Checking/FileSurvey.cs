@@ -49,7 +49,6 @@ internal sealed class FileSurvey
         Notes.AddRange(Misfits.Persons?.Notes() ?? []);
         _declared = [.. schema.Fields.Select((f, i) => f.HasLevels ? rows.DeclaredOf(i) : null)];
         UndeclaredMarkers = _markers.Where(m => !IsDeclared(m.Key.Cell, schema.Fields[m.Key.Field], mapping)).ToDictionary();
-        Markers = UndeclaredMarkers.Where(m => MissingCodes.CouldBeCategory(m.Key.Cell, schema.Fields[m.Key.Field])).ToDictionary();
     }
 
     /// <summary>Sentences about skipped rows and assumptions.</summary>
@@ -57,9 +56,6 @@ internal sealed class FileSurvey
 
     /// <summary>Row counts of the missing-value markers among categories that neither the schema nor the mapping declares.</summary>
     public Dictionary<(int Field, string Cell), long> UndeclaredMarkers { get; }
-
-    /// <summary>Those of <see cref="UndeclaredMarkers"/> that could be categories.</summary>
-    public Dictionary<(int Field, string Cell), long> Markers { get; }
 
     /// <summary>Number of rows whose identifier occurred before, and the first such line.</summary>
     public (long Count, int Line) RepeatedKeys { get; }

@@ -79,7 +79,7 @@ public sealed record TableCheck(
 
         string[] fields = [.. schema.Fields.Select(f => f.Name)];
         var proposals = draft.Proposals.OrderBy(p => Array.IndexOf(fields, p.Field));
-        ImmutableArray<Finding> findings = [.. questions, .. ColumnFindings.Of(schema, survey), .. Doubts.Questions(schema, survey)];
+        ImmutableArray<Finding> findings = [.. questions, .. ColumnFindings.Of(schema, survey)];
         var empty = schema.Inputs.Where(i => survey.Rows > 0 && !survey.HasValues(i));
         var unexplained = empty.Where(i => !findings.Any(f => f.Field == fields[i]));
         ImmutableArray<Diagnostic> diagnostics = [.. survey.Notes, .. Doubts.Notes(schema, survey)];

@@ -15,12 +15,14 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     private readonly HashSet<int> _ordinaryDays = [];
 
     private readonly double _tomorrow = (DateTime.UtcNow - DateTime.UnixEpoch).TotalDays + 1;
-    private readonly bool _hasShortYears = DateCells.FormatOf(column, mapping)?.Contains("%y", StringComparison.Ordinal) == true;
     private double _lowest = double.PositiveInfinity;
     private double _highest = double.NegativeInfinity;
     private string? _futureDate;
     private bool _hasUtc;
     private bool _hasLocalZone;
+
+    /// <summary>Whether the field's dates are read with two-digit years.</summary>
+    public bool HasShortYears { get; } = DateCells.FormatOf(column, mapping)?.Contains("%y", StringComparison.Ordinal) == true;
 
     /// <summary>The first values in the schema's unit, including out-of-range ones.</summary>
     public IReadOnlyList<double> Numbers => _numbers;
@@ -152,7 +154,7 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
         }
 
         _ordinaryDays.Add((int)Math.Floor(days));
-        if (_hasShortYears && days > _tomorrow)
+        if (HasShortYears && days > _tomorrow)
         {
             _futureDate ??= text;
         }

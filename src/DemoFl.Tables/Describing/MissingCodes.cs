@@ -1,9 +1,10 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace DemoFl.Tables;
 
 /// <summary>Possible missing-value codes: sentinels such as -9 and 999, and 0 for a strictly positive quantity.</summary>
-internal static class MissingCodes
+internal static partial class MissingCodes
 {
     private static readonly double[] Codes =
     [
@@ -99,6 +100,18 @@ internal static class MissingCodes
         "after year 9999",
     ];
 
+    /// <summary>The common sentinels, without zero.</summary>
+    public static IReadOnlyList<double> All => Codes;
+
+    /// <summary>The numbers among the missing values of a field and its mapping.</summary>
+    public static double[] DeclaredBy(SchemaField field, FieldMapping mapping)
+    {
+        return [.. field.Missing.Concat(mapping.Missing).Select(NumberOrNaN).Where(double.IsFinite)];
+
+        static double NumberOrNaN(string code) =>
+            double.TryParse(code, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : double.NaN;
+    }
+
     /// <summary>Whether a number is a common sentinel. Zero is handled separately.</summary>
     public static bool IsCode(double value) => Codes.Contains(value);
 
@@ -141,7 +154,7 @@ internal static class MissingCodes
     /// <summary>Whether a category is an abbreviation in the marker's letter case: one of its length, or a region's.</summary>
     private static bool IsSpeltAlike(string marker, string category)
     {
-        if (category.Length < 2 || !category.All(char.IsLetter))
+        if (category.Length < 2 || !category.All(char.IsLetter) || ClinicalCode().IsMatch(category))
         {
             return false;
         }
@@ -151,6 +164,10 @@ internal static class MissingCodes
 
         bool HasSameCase(int index) => char.IsUpper(category[index]) == char.IsUpper(marker[index]);
     }
+
+    /// <summary>Stages, the blood group AB and pairs of bases, of which NA is none.</summary>
+    [GeneratedRegex("^([IVX]+[A-C]?|AB|[ACGT]{2})$", RegexOptions.ExplicitCapture)]
+    private static partial Regex ClinicalCode();
 
     /// <summary>NO beside YES is an answer, and not an abbreviation.</summary>
     private static bool IsNoBesideYes(string category, IReadOnlyList<string> categories) =>

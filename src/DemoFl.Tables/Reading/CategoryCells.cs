@@ -9,7 +9,7 @@ internal sealed class CategoryCells : FieldCells
     private const int Missing = -1,
         Unknown = -2;
 
-    /// <summary>An undeclared marker that is read as missing but could be a category, as "None" beside "Mild" and "Severe".</summary>
+    /// <summary>An undeclared marker that could be a category, as "None" beside "Mild" and "Severe".</summary>
     private const int Doubtful = -3;
     private const int MostKept = 10_000;
     private const int LettersOnStack = 128;
@@ -21,7 +21,6 @@ internal sealed class CategoryCells : FieldCells
         ["yes", "y", "true", "t", "1"],
     ];
 
-    private readonly MisfitList _misfits;
     private readonly Dictionary<string, int> _known = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _lookup;
 
@@ -29,7 +28,6 @@ internal sealed class CategoryCells : FieldCells
     public CategoryCells(SchemaField field, FieldMapping mapping, MisfitList misfits)
         : base(field, mapping, misfits)
     {
-        _misfits = misfits;
         _lookup = _known.GetAlternateLookup<ReadOnlySpan<char>>();
         foreach (var (index, category) in field.Levels.Index())
         {
@@ -41,8 +39,8 @@ internal sealed class CategoryCells : FieldCells
             _known[text] = category;
         }
 
-        // One owner's NA may be missing although another's is a category.
-        foreach (string marker in mapping.Missing.Where(m => MissingValue.Is(m) || MissingCodes.IsWord(m)))
+        // One owner's NA or 9 may be missing although another's is a category.
+        foreach (string marker in mapping.Missing)
         {
             _known[marker] = Missing;
         }
@@ -58,7 +56,7 @@ internal sealed class CategoryCells : FieldCells
         }
     }
 
-    /// <summary>Reads a cell. A marker such as "None" is missing unless it is a category.</summary>
+    /// <summary>Reads a cell. A marker such as "NA" is missing unless it is a category, or could be one.</summary>
     public override double Read(TableReader table, int column) =>
         table.CellOf(column).IsEmpty && !HasEmptySpelling() ? double.NaN : ReadValue(table, column);
 
@@ -67,7 +65,7 @@ internal sealed class CategoryCells : FieldCells
         int category = Find(table, column);
         if (category == Doubtful)
         {
-            _misfits.AddDoubtfulMarker(Field, table.TextOf(column));
+            return Misfits(MisfitKind.CategoryOrMissing, table, column);
         }
 
         if (category >= 0)
@@ -161,6 +159,11 @@ internal sealed class CategoryCells : FieldCells
         if (_known.TryGetValue(Accents.Composed(text), out int composed))
         {
             return composed;
+        }
+
+        if (TryParse(text, out double number) && (IsMissingCode(number) || Field.IsInMissingRange(number)))
+        {
+            return Missing;
         }
 
         return Meant(Field, text);

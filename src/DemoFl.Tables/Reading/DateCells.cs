@@ -8,6 +8,9 @@ internal sealed class DateCells(SchemaField field, FieldMapping mapping, MisfitL
     private readonly DateFormat? _format = FormatOf(field, mapping) is { } format ? new DateFormat(format) : null;
     private readonly bool _isDottedMonthFirst = FormatOf(field, mapping)?.StartsWith("%m.", StringComparison.Ordinal) == true;
 
+    /// <summary>The days that are declared missing, which each owner may write in another notation, or with a time.</summary>
+    private readonly double[] _missingDays = [.. field.Missing.Concat(mapping.Missing).Select(DayOfPlaceholder).OfType<double>()];
+
     /// <summary>The date pattern, or null to detect it. The owner's mapping overrides the schema.</summary>
     public static string? FormatOf(SchemaField field, FieldMapping mapping) =>
         mapping.Format ?? (mapping.MonthFirst is null ? field.Notation.Format : null);
@@ -34,7 +37,23 @@ internal sealed class DateCells(SchemaField field, FieldMapping mapping, MisfitL
             return Misfits(MisfitKind.DayOrMonth, table, column);
         }
 
-        return date.Days(date.MayBeEither && _monthFirst.Value == true) is { } days ? days : Misfits(MisfitKind.NoDate, table, column);
+        if (date.Days(date.MayBeEither && _monthFirst.Value == true) is not { } days)
+        {
+            return Misfits(MisfitKind.NoDate, table, column);
+        }
+
+        return _missingDays.Contains(Math.Floor(days)) ? double.NaN : days;
+    }
+
+    /// <summary>The day of a usual placeholder such as 9999-12-31; null for other text.</summary>
+    public static double? DayOfPlaceholder(string text)
+    {
+        if (DateText.Read(text) is not { MayBeEither: false } date || !DateCodes.IsCandidate(date))
+        {
+            return null;
+        }
+
+        return date.Days(date.MonthFirst == true) is { } days ? Math.Floor(days) : null;
     }
 
     /// <summary>Detection reads 03.05.2021 day first, which would contradict a format such as %m.%d.%Y, or month-first.</summary>

@@ -7,6 +7,7 @@ namespace DemoFl.Tables;
 internal abstract class FieldCells(SchemaField field, FieldMapping mapping, MisfitList misfits)
 {
     private readonly HashSet<string> _missing = [.. field.Missing, .. mapping.Missing];
+    private readonly double[] _codes = MissingCodes.DeclaredBy(field, mapping);
 
     protected SchemaField Field { get; } = field;
 
@@ -27,6 +28,9 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
     protected abstract double ReadValue(TableReader table, int column);
 
     protected bool SaysMissing(string cell) => _missing.Count > 0 && _missing.Contains(cell);
+
+    /// <summary>Whether a number is a declared missing-value code. They are compared numerically, so that -9 matches -9.0.</summary>
+    protected bool IsMissingCode(double number) => _codes.Length > 0 && Array.IndexOf(_codes, number) >= 0;
 
     protected double Misfits(MisfitKind kind, TableReader table, int column, double value = double.NaN)
     {

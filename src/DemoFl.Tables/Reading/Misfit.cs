@@ -31,6 +31,9 @@ public enum MisfitKind
 
     /// <summary>The order of day and month is ambiguous.</summary>
     DayOrMonth,
+
+    /// <summary>An undeclared missing-value marker that could be a category, as "None" beside "Mild" and "Severe".</summary>
+    CategoryOrMissing,
 }
 
 /// <summary>A schema violation and its frequency.</summary>
@@ -86,6 +89,7 @@ public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int
             MisfitKind.TooLarge => string.Create(CultureInfo.InvariantCulture, $"above its maximum of {Field.Maximum}"),
             MisfitKind.NoLevel =>
                 $"but its categories are {string.Join(", ", Field.Levels.Take(CategoriesShown).Select(Shown))}{(Field.Levels.Length > CategoriesShown ? ", ..." : "")}",
+            MisfitKind.CategoryOrMissing => "which the schema lists neither in its \"categories\" nor in its \"missingValues\"",
             MisfitKind.NoDate when Field.Notation.Format is { } format => $"which is not a date in the format {Shown(format)}",
             MisfitKind.NoDate => "which is not a date such as 2026-12-31 or 31.12.2026",
             _ => "and nothing shows whether the day or the month comes first",

@@ -1,13 +1,8 @@
-using System.Globalization;
-
 namespace DemoFl.Tables;
 
 /// <summary>Numbers, in the schema's unit.</summary>
 internal sealed class NumberCells(SchemaField field, FieldMapping mapping, MisfitList misfits) : FieldCells(field, mapping, misfits)
 {
-    /// <summary>Missing-value codes, compared numerically so that -9 matches -9.0.</summary>
-    private readonly double[] _missing = [.. field.Missing.Concat(mapping.Missing).Select(NumberOrNaN).Where(double.IsFinite)];
-
     /// <summary>Whether a missing-value code is a number in local notation, such as -9,9.</summary>
     private readonly bool _hasLocalCodes = field.Missing.Concat(mapping.Missing).Any(IsLocalNumber);
 
@@ -51,7 +46,7 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
     /// <summary>Applies the missing-value codes, the mapping's conversion and the schema's constraints to a cell's number.</summary>
     private double Checked(TableReader table, int column, double value)
     {
-        if (_missing.Length > 0 && Array.IndexOf(_missing, value) >= 0)
+        if (IsMissingCode(value))
         {
             return double.NaN;
         }
@@ -59,6 +54,11 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
         if (Mapping.Converts)
         {
             value = (value * Mapping.Factor) + Mapping.Offset;
+        }
+
+        if (Field.IsInMissingRange(value))
+        {
+            return double.NaN;
         }
 
         if (Field.Type == FieldType.Integer && value != Math.Floor(value))
@@ -78,9 +78,6 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
 
         return value;
     }
-
-    private static double NumberOrNaN(string code) =>
-        double.TryParse(code, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : double.NaN;
 
     private static bool IsLocalNumber(string code)
     {

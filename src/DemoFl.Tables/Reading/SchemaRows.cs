@@ -31,8 +31,8 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether a row has been asked for, so that the time for warnings about the file's format has passed.</summary>
     private bool _hasBegun;
 
-    /// <summary>One for each number or date that is read; empty unless <see cref="SurveyValues"/> was called.</summary>
-    private (int Field, ValueSurvey Values)[] _surveys = [];
+    /// <summary>Null unless <see cref="SurveyValues"/> was called.</summary>
+    private JobSurvey? _survey;
 
     private SchemaRows(TableReader table, TableSchema schema, TableMapping mapping, TableOptions options, ImmutableArray<int> fields)
     {
@@ -249,13 +249,12 @@ public sealed class SchemaRows : IDisposable
         }
     }
 
-    /// <summary>Also warns the owner of doubtful values at the end of the table. Call it before reading a row.</summary>
-    internal void SurveyValues() =>
-        _surveys = [
-            .. from field in Enumerable.Range(0, _parsers.Length)
-            where _parsers[field] is NumberCells or DateCells
-            select (field, new ValueSurvey(Schema.Fields[field], MappingOf(field))),
-        ];
+    /// <summary>Makes <see cref="Read"/> refuse values that would be misread, and warn of doubtful ones. Call it before a row.</summary>
+    internal void SurveyValues()
+    {
+        var fields = Enumerable.Range(0, _parsers.Length).Where(field => _parsers[field] is NumberCells or DateCells);
+        _survey = new JobSurvey(this, fields);
+    }
 
     /// <summary>Refuses a file that lacks a column. Violations in cells are only a warning to the owner.</summary>
     /// <exception cref="MisfitException">A column is missing.</exception>
@@ -376,19 +375,21 @@ public sealed class SchemaRows : IDisposable
 
     private bool ReadRow()
     {
-        if (Warns && !_hasBegun)
+        if (!_hasBegun)
         {
-            Warn(AssumedPoints);
+            _survey?.Begin();
+            Warn(Warns ? AssumedPoints : []);
         }
 
         _hasBegun = true;
         _rows.OnlyNotesTotals = Clamps;
         if (!_rows.Read())
         {
+            _survey?.End(_rows.ClosingSummaryLine);
             if (Warns)
             {
                 Warn(_rows.RowNotes());
-                Warn(_surveys.SelectMany(survey => survey.Values.Warnings()));
+                Warn(_survey?.Warnings ?? []);
             }
 
             _kept?.RequireSameTable();
@@ -408,11 +409,7 @@ public sealed class SchemaRows : IDisposable
             }
         }
 
-        foreach (var (field, values) in _surveys)
-        {
-            values.Add(this, field);
-        }
-
+        _survey?.Add();
         if (Population?.Evaluate(_values) == 0)
         {
             OutsideLines.Add(Line);

@@ -11,14 +11,21 @@ internal static class TableFailure
     /// <summary>The reason, as a clause; null if the exception is not about a table or must stay with the owner.</summary>
     /// <param name="failure">Any exception.</param>
     /// <param name="isPrivate">Whether the job has differential privacy, under which no reason may depend on a row.</param>
-    public static string? ReasonOf(Exception failure, bool isPrivate) =>
-        ((failure as MisfitException)?.First ?? failure.Data[nameof(TableFailure)]) switch
+    public static string? ReasonOf(Exception failure, bool isPrivate)
+    {
+        if (failure is MisfitException { Told: { } told } refusal)
+        {
+            return !isPrivate || refusal.IsIndependentOfRows ? told : null;
+        }
+
+        return ((failure as MisfitException)?.First ?? failure.Data[nameof(TableFailure)]) switch
         {
             Misfit first when !isPrivate || first.Kind == MisfitKind.NoColumn =>
                 $"its table does not fit the schema: the column '{Misfit.Shown(first.Field.Name)}' {Violation(first.Kind)}; {Advice}",
             true when !isPrivate => $"its table is malformed, or it or its mapping cannot be read; {Advice}",
             _ => null,
         };
+    }
 
     /// <summary>Marks an exception that was thrown while a table was read. Callers rely on its type, so it is not wrapped.</summary>
     /// <param name="failure">The exception.</param>
@@ -38,6 +45,8 @@ internal static class TableFailure
             MisfitKind.Fraction => "has a number that is not an integer",
             MisfitKind.TooSmall or MisfitKind.TooLarge => "has a number outside its bounds",
             MisfitKind.NoLevel => "has a category that the schema lacks",
+            MisfitKind.CategoryOrMissing =>
+                "has a marker that may be a category or a missing value, which the schema must list in \"categories\" or \"missingValues\"",
             _ => "has a date that cannot be read",
         };
 }

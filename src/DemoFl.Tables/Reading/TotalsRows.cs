@@ -57,6 +57,9 @@ internal sealed partial class TotalsRows(TableReader table, TableOptions? option
         return false;
     }
 
+    /// <summary>Whether a label says no more than that its row is a summary, unlike "Total knee".</summary>
+    public static bool IsBare(string label) => NameWords.Of(label) is [not "all"] or ["grand", _];
+
     public void Dispose() => _behind?.Dispose();
 
     /// <summary>The row's leading label; empty if it begins with an empty cell instead, and null for an ordinary row.</summary>

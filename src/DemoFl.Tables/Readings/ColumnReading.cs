@@ -109,9 +109,11 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
             ("minimum", [var a], [var b]) => NumberOf(b) < NumberOf(a),
             ("maximum", [var a], [var b]) => NumberOf(b) > NumberOf(a),
             ("categories", [_, ..], _) => !before.Except(now).Any(),
-            ("missingValues", _, _) => !before.Except(now).Any() && now.Except(before).All(MissingCodes.IsWord),
+            ("missingValues", _, _) => !before.Except(now).Any() && now.Except(before).All(IsMarker),
             _ => false,
         };
+
+    private static bool IsMarker(string cell) => MissingCodes.IsWord(cell) || MissingValue.Is(cell);
 
     private static double NumberOf(string bound) => double.Parse(bound, CultureInfo.InvariantCulture);
 

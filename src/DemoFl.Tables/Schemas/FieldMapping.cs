@@ -42,5 +42,5 @@ public sealed record FieldMapping
     internal bool Converts => Factor != 1 || Offset != 0;
 
     /// <summary>Whether a cell that is valid without this entry can have another value with it.</summary>
-    internal bool ChangesValues => Converts || !Codes.IsEmpty || !Missing.IsEmpty || MonthFirst is not null;
+    internal bool ChangesValues => Converts || !Codes.IsEmpty || !Missing.IsEmpty || MonthFirst is not null || Format is not null;
 }

@@ -13,6 +13,9 @@ internal sealed class SchemaDocument
     public List<JsonElement>? MissingValues { get; set; }
 
     public string? Target { get; set; }
+
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Others { get; set; }
 }
 
 /// <summary>JSON form of a field.</summary>
@@ -49,6 +52,8 @@ internal sealed record FieldDocument
 
     public List<JsonElement>? MissingValues { get; set; }
 
+    public List<MissingRange>? MissingRanges { get; set; }
+
     public string? RareAs { get; set; }
 
     /// <summary>Of any type, because other tools may use this name for an annotation.</summary>
@@ -81,6 +86,13 @@ internal sealed record FieldDocument
     public FieldDocument With(string name, bool value) => With(name, JsonSerializer.SerializeToElement(value, TablesJson.Default.Boolean));
 
     public FieldDocument With(string name, JsonElement value) => this with { Others = new(Others ?? []) { [name] = value } };
+}
+
+/// <summary>An interval of missing-value codes with both its ends, as SPSS declares one. An absent end is open.</summary>
+[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+internal sealed record MissingRange(double? Minimum = null, double? Maximum = null)
+{
+    public bool Contains(double value) => value >= (Minimum ?? double.NegativeInfinity) && value <= (Maximum ?? double.PositiveInfinity);
 }
 
 /// <summary>JSON form of a field's constraints.</summary>

@@ -88,8 +88,13 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>Whether <see cref="Maximum"/> itself is invalid.</summary>
     internal bool ExcludesMaximum { get; init; }
 
-    /// <summary>The default missing-value markers that the schema file lists. Not part of the canonical form.</summary>
+    /// <summary>
+    /// The default missing-value markers that the schema file lists. Only those that could be categories are part of the canonical form.
+    /// </summary>
     internal ImmutableArray<string> Markers { get; init; } = [];
+
+    /// <summary>The numbers that stand for a missing value, in the schema's unit.</summary>
+    internal ImmutableArray<MissingRange> MissingRanges { get; init; } = [];
 
     /// <summary>The field as the schema file has it, for <see cref="SchemaFile"/>. Not part of the canonical form.</summary>
     internal FieldDocument Source { get; init; } = new();
@@ -133,6 +138,19 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>The field with the mark <see cref="IsDrafted"/>, if it has bounds or a scale.</summary>
     internal SchemaField AsDrafted() =>
         this is { Minimum: null, Maximum: null, Source.Scale: null } ? this : this with { Source = Source.With(SchemaFile.Drafted, true) };
+
+    internal bool IsInMissingRange(double value)
+    {
+        foreach (var range in MissingRanges)
+        {
+            if (range.Contains(value))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     internal bool IsBelow(double value) => value < Minimum || (ExcludesMinimum && value == Minimum);
 

@@ -52,7 +52,7 @@ internal static class SchemaRules
 
     private static bool IsAsKept(SchemaField field) =>
         field is { Type: FieldType.Number or FieldType.YesNo or FieldType.Category, Minimum: null, Maximum: null }
-        && field is { Missing: [], RareAs: null, Censored: null };
+        && field is { Missing: [], MissingRanges: [], RareAs: null, Censored: null };
 
     private static IEnumerable<string> Errors(SchemaField field)
     {
@@ -88,6 +88,16 @@ internal static class SchemaRules
         if (field.RareAs is not (null or SchemaField.AsMissing) && double.IsNaN(field.RareValue))
         {
             yield return $"'{field.Name}' has the rareAs '{field.RareAs}', which is neither one of its categories nor 'missing'";
+        }
+
+        if (field.MissingRanges.Any(range => range is null or { Minimum: null, Maximum: null } || range.Minimum > range.Maximum))
+        {
+            yield return $"'{field.Name}' has an empty entry in missingRanges; write each as {{\"minimum\": 97, \"maximum\": 99}}";
+        }
+
+        if (field is { Type: FieldType.Date, MissingRanges: not [] })
+        {
+            yield return $"'{field.Name}' has missingRanges, which only numbers have; list its placeholders in missingValues";
         }
 
         if (field.Minimum > field.Maximum)

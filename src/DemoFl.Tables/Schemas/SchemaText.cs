@@ -89,6 +89,10 @@ internal static partial class SchemaText
         }
     }
 
+    /// <summary>The top-level properties that DemoFl does not know, of a schema that <see cref="Parse"/> accepts.</summary>
+    public static Dictionary<string, JsonElement> OthersIn(ReadOnlySpan<byte> json) =>
+        JsonSerializer.Deserialize(WithoutBom(json), Readable.SchemaDocument)!.Others ?? [];
+
     public static ReadOnlySpan<byte> WithoutBom(ReadOnlySpan<byte> json) => json.StartsWith("\uFEFF"u8) ? json[3..] : json;
 
     private static string Write(SchemaDocument schema) => JsonSerializer.Serialize(schema, Readable.SchemaDocument) + "\n";
@@ -124,7 +128,8 @@ internal static partial class SchemaText
                     ExclusiveMinimum = field.ExcludesMinimum ? Element(field.Minimum) : null,
                     ExclusiveMaximum = field.ExcludesMaximum ? Element(field.Maximum) : null,
                 },
-            MissingValues = field.Missing.IsEmpty ? null : [.. field.Missing.Select(Element)],
+            MissingValues = MissingValuesOf(field),
+            MissingRanges = field.MissingRanges.IsEmpty ? null : [.. field.MissingRanges],
             RareAs = field.RareAs,
             Censored = field.Censored is { } rule ? Element(rule.ToString().ToLowerInvariant()) : null,
             Fill = FillTextOf(field),
@@ -138,6 +143,14 @@ internal static partial class SchemaText
         };
 
     public static JsonElement Element(string text) => JsonSerializer.SerializeToElement(text, Readable.String);
+
+    /// <summary>A node knows the default markers, but refuses one that could be a category unless it is listed.</summary>
+    private static List<JsonElement>? MissingValuesOf(SchemaField field)
+    {
+        var doubtful = field.Markers.Except(field.Levels).Where(marker => MissingCodes.CouldBeCategory(marker, field));
+        List<JsonElement> listed = [.. field.Missing.Concat(doubtful).Select(Element)];
+        return listed is [] ? null : listed;
+    }
 
     private static double? NumberIn(JsonElement? element) =>
         element is { ValueKind: JsonValueKind.Number } number && number.TryGetDouble(out double value) && double.IsFinite(value)
@@ -190,6 +203,7 @@ internal static partial class SchemaText
             Levels = categories,
             Missing = [.. markers[false]],
             Markers = [.. markers[true]],
+            MissingRanges = [.. field.MissingRanges ?? []],
             RareAs = field.RareAs,
             Censored = field.Censored?.ToString() switch
             {

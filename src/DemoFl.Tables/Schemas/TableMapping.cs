@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace DemoFl.Tables;
 
@@ -19,6 +20,9 @@ public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping
 
     /// <summary>Whether a first row that looks like units is data.</summary>
     internal bool KeepsFirstRow { get; init; }
+
+    /// <summary>Whether it says nothing.</summary>
+    internal bool IsEmpty => Fields.IsEmpty && Options == None.Options && !KeepsTotals && !KeepsFirstRow;
 
     /// <summary>Completes parsing options with those saved in the mapping. The given options take precedence.</summary>
     public TableOptions Complete(TableOptions? options) =>
@@ -42,6 +46,11 @@ public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping
         {
             var document = JsonSerializer.Deserialize(SchemaText.WithoutBom(File.ReadAllBytes(path)), TablesJson.Default.MappingDocument);
             var fields = document?.Fields ?? throw new JsonException("it has no 'fields'");
+            if (LostDeclarations.In(document).FirstOrDefault() is { } lost)
+            {
+                throw new JsonException(lost);
+            }
+
             return new TableMapping(fields.ToImmutableSortedDictionary(f => f.Key, f => MappingOf(f.Value), StringComparer.Ordinal))
             {
                 Options = new TableOptions(Mark: MarkOf(document.Decimal), Encoding: EncodingOf(document.Encoding), Sheet: document.Sheet),
@@ -163,6 +172,9 @@ internal sealed class MappingDocument
     public bool? KeepFirstRow { get; set; }
 
     public SortedDictionary<string, FieldMappingDocument>? Fields { get; set; }
+
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Others { get; set; }
 }
 
 /// <summary>JSON form of one field's mapping.</summary>
@@ -187,4 +199,7 @@ internal sealed class FieldMappingDocument
     public string? Dates { get; set; }
 
     public bool? AsWritten { get; set; }
+
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement>? Others { get; set; }
 }

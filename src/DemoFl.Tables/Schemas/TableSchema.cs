@@ -55,9 +55,15 @@ public sealed partial record TableSchema
     {
         try
         {
-            return new FileInfo(path).Length > MaxBytes
-                ? throw new InvalidDataException($"it has more than {MaxBytes / 1024} KiB; leave out columns that nobody needs")
-                : SchemaText.Parse(File.ReadAllBytes(path), convert);
+            if (new FileInfo(path).Length > MaxBytes)
+            {
+                throw new InvalidDataException($"it has more than {MaxBytes / 1024} KiB; leave out columns that nobody needs");
+            }
+
+            byte[] json = File.ReadAllBytes(path);
+            var schema = SchemaText.Parse(json, convert);
+            string[] lost = [.. LostDeclarations.In(schema, SchemaText.OthersIn(json))];
+            return lost is [] ? schema : throw new InvalidDataException($"The schema is invalid: {string.Join("; ", lost)}.");
         }
         catch (Exception e) when (e is InvalidDataException or FileNotFoundException or DirectoryNotFoundException)
         {

@@ -37,6 +37,12 @@ missing_codes <- function(cells) {
   code_texts(sort(unique(codes[is_declared_missing(codes, cells)])))
 }
 
+# The declared range of missing values as an entry of a schema's missingRanges, which omits an open end; NULL without one.
+missing_range <- function(cells) {
+  range <- attr(cells, "na_range", exact = TRUE)
+  if (is.numeric(range)) Filter(is.finite, list(minimum = range[[1]], maximum = range[[2]]))
+}
+
 # The codes that are not missing values, named by their labels, in the order of haven's as_factor().
 value_labels <- function(cells) {
   codes <- attr(cells, "labels", exact = TRUE)

@@ -84,7 +84,8 @@ declarations_of <- function(frames) {
       labels = labels,
       title = text_attribute(c(own, coded), "label"),
       unit = text_attribute(own, "units"),
-      missing = unique(unlist(lapply(own, missing_codes)))
+      missing = unique(unlist(lapply(own, missing_codes))),
+      ranges = unique(Filter(length, lapply(own, missing_range)))
     )
   })
 }
@@ -108,9 +109,7 @@ declared_field <- function(field, column, is_public) {
   if (is.null(column)) {
     return(field)
   }
-  if (length(column$missing) > 0) {
-    field[["missingValues"]] <- as.list(unique(c("", unlist(field[["missingValues"]]), column$missing)))
-  }
+  field <- with_missing(field, column)
   if (!is.null(column$levels)) {
     field <- with_levels(field, column, is_public)
   }
@@ -120,6 +119,25 @@ declared_field <- function(field, column, is_public) {
   field[["title"]] <- column$title
   if (!is.null(column$unit) && field[["type"]] %in% c("number", "integer")) {
     field[["unit"]] <- column$unit
+  }
+  field
+}
+
+# A file among the tables, or a frame without the declaration, may have made a category of a missing-value code.
+with_missing <- function(field, column) {
+  if (length(column$missing) > 0) {
+    field[["missingValues"]] <- as.list(unique(c("", unlist(field[["missingValues"]]), column$missing)))
+  }
+  if (length(column$ranges) > 0) {
+    field[["missingRanges"]] <- column$ranges
+  }
+  is_missing <- function(category) {
+    number <- suppressWarnings(as.numeric(category))
+    is_in <- function(range) isTRUE(number >= max(range$minimum, -Inf) && number <= min(range$maximum, Inf))
+    category %in% column$missing || any(vapply(column$ranges, is_in, NA))
+  }
+  if (!is.null(field[["categories"]])) {
+    field[["categories"]] <- Filter(Negate(is_missing), field[["categories"]])
   }
   field
 }

@@ -4,50 +4,60 @@ namespace DemoFl.Cli.Tests.Data;
 
 public sealed class UnusedMappingTests : FolderTests
 {
-    private string Table => field ??= Folder.Write("t.csv", "dose,sick\n1,0\n2,1\n3,0\n4,1\n5,0\n");
+    private string Table => field ??= Folder.Write("t.csv", "dose,first,sick\n1,5,0\n2,6,1\n3,7,0\n4,8,1\n5,9,0\n");
+
+    private string Schema => field ??= Folder.Write("s.json", """{"fields": [{"name": "dose", "type": "number"}]}""");
 
     [Theory]
-    [InlineData("\"factor\": 2", 1)]
-    [InlineData("\"asWritten\": true", 0)]
-    public async Task Table_CheckedWithAMapping_WarnsWithoutItUntilTheNextCheck(string entry, int warnings)
+    [InlineData("\"factor\": 2")]
+    [InlineData("\"missing\": [\"5\"]")]
+    [InlineData("\"column\": \"first\"")]
+    public async Task Table_CheckedWithAMapping_IsRefusedWithoutItUntilTheNextCheck(string entry)
     {
-        string schema = Folder.Write("s.json", """{"fields": [{"name": "dose", "type": "number"}]}""");
-        await DataCommand.Create().RunAsync("check", Mapped(entry), "--schema", schema);
+        await DataCommand.Create().RunAsync("check", Mapped(entry), "--schema", Schema);
 
-        Assert.Equal(warnings, Count($",mapping={Folder["m.json"]}", () => Datasets.Check(Table, DatasetLimits.None)));
-        Assert.Equal(0, Count("mapping", () => Datasets.Check(Mapped(entry), DatasetLimits.None)));
+        var refusal = Assert.Throws<MisfitException>(() => Datasets.Check(Table, DatasetLimits.None));
+        Assert.Contains($",mapping={Folder["m.json"]}", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches("^its table was checked with a mapping", Datasets.ReasonOf(refusal, isPrivate: true));
+        Datasets.Check(Mapped(entry), DatasetLimits.None);
 
-        await DataCommand.Create().RunAsync("check", Table, "--schema", schema);
+        await DataCommand.Create().RunAsync("check", Table, "--schema", Schema);
 
-        Assert.Equal(0, Count("mapping", () => Datasets.Check(Table, DatasetLimits.None)));
+        Assert.Equal([1, 2, 3, 4, 5], Datasets.LoadColumn(Table, "dose", DatasetLimits.None));
     }
 
-    [Theory]
-    [InlineData("\"factor\": 2", 1)]
-    [InlineData("\"asWritten\": true", 0)]
-    public void Table_ReadWithoutASchema_WarnsOfTheMappingsChanges(string entry, int warnings)
+    [Fact]
+    public async Task Table_CheckedWithAnOptionThatItsMappingSaved_NeedsEitherOfThem()
     {
-        Assert.Equal(warnings, Count("'dose' is read as written", () => Datasets.Load(Mapped(entry))));
-        Assert.Equal(warnings, Count("'dose' is read as written", () => Datasets.LoadRows(Mapped(entry), inputs: 1, outputs: 2)));
-        Assert.Equal(warnings, Count("copied without", () => Datasets.Copy(Mapped(entry), keepsOrder: true)));
+        string withOption = $"{Table},decimal=comma";
+        await DataCommand.Create().RunAsync("check", withOption, "--schema", Schema, "--out", Folder["m.json"]);
+
+        Assert.Throws<MisfitException>(() => Datasets.Check(Table, DatasetLimits.None));
+        Datasets.Check(withOption, DatasetLimits.None);
+    }
+
+    [Fact]
+    public async Task Table_WhoseMappingChangesNothing_IsReadWithoutItOrASchema()
+    {
+        string mapped = Mapped("\"asWritten\": true");
+        await DataCommand.Create().RunAsync("check", mapped, "--schema", Schema);
+
+        Assert.Equal(4, Datasets.Load(Table).Train.Count);
+        Assert.Equal(4, Datasets.Load(mapped).Train.Count);
+        Assert.NotNull(Datasets.Copy(mapped, keepsOrder: true));
+    }
+
+    [Fact]
+    public void Table_ReadWithoutASchemaOrCopied_RefusesToLoseTheMappingsChanges()
+    {
+        string mapped = Mapped("\"factor\": 2");
+
+        var refusal = Assert.Throws<MisfitException>(() => Datasets.Load(mapped));
+        Assert.Matches("set schema in the job", Datasets.ReasonOf(refusal, isPrivate: false));
+        Assert.Throws<MisfitException>(() => Datasets.LoadRows(mapped, inputs: 2, outputs: 2));
+        Assert.Matches("Leave mapping= out", Assert.Throws<InvalidDataException>(() => Datasets.Copy(mapped, keepsOrder: true)).Message);
+        Assert.NotNull(Datasets.Copy(Table, keepsOrder: true));
     }
 
     private string Mapped(string entry) => $"{Table},mapping=" + Folder.Write("m.json", $$"""{"fields": {"dose": { {{entry}} } } }""");
-
-    private int Count(string part, Action read)
-    {
-        int count = 0;
-        TableRead.Warned += Note;
-        read();
-        TableRead.Warned -= Note;
-        return count;
-
-        void Note(string warning)
-        {
-            if (warning.StartsWith(Folder.Path, StringComparison.Ordinal) && warning.Contains(part, StringComparison.Ordinal))
-            {
-                count++;
-            }
-        }
-    }
 }

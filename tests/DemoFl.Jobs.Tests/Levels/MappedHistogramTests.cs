@@ -30,14 +30,12 @@ public sealed class MappedHistogramTests : InMemoryFolderTests
         Assert.Equal(expected.Seen[^1].Sum, mapped.Seen[^1].Sum);
     }
 
-    [Theory]
-    [InlineData("KG", 2)]
-    [InlineData("g", 2000)]
-    public void LoadColumn_EitherName_HasItsUnitAndTheMissingCodes(string name, double expected) =>
-        Assert.Equal([double.NaN, expected], Load(name, allowed: "g"));
+    [Fact]
+    public void LoadColumn_AgreedName_HasItsUnitAndTheMissingCodes() => Assert.Equal([double.NaN, 2], Load("KG", allowed: "g"));
 
     [Theory]
     [InlineData("kg", "does not let")]
+    [InlineData("g", "by its name in the schema")]
     [InlineData("sex", "as categories")]
     public void LoadColumn_BarredOrRecodedColumn_IsRefused(string name, string reason) =>
         Assert.Matches(reason, Assert.Throws<NoAnswerException>(() => Load(name, allowed: name)).Message);

@@ -4,10 +4,9 @@ namespace DemoFl.Tables.Tests.Values;
 public sealed class DoubtTests : ValueTests
 {
     [Theory]
-    [InlineData("'type': 'number'", "61|64|70|72|75|999", "has 999")]
+    [InlineData("'type': 'number'", "61|62|63|64|65|99", "has 99")]
     [InlineData("'type': 'number', 'unit': '%'", "0.1|0.25|0.4", "no value exceeds 1")]
     [InlineData("'type': 'date'", "2021-03-05|1900-01-01", "has 1900-01-01")]
-    [InlineData("'type': 'date', 'format': '%d/%m/%y'", "05/03/81|05/03/67", "05/03/67, which is read as a date in the future")]
     [InlineData("'type': 'datetime'", "2021-03-05T23:30:00Z", "has a time zone")]
     public void Read_DoubtfulValues_WarnsUntilTheOwnerConfirmsThem(string field, string cells, string doubt)
     {
@@ -16,6 +15,14 @@ public sealed class DoubtTests : ValueTests
         Assert.True(Warns(path, field, "{}", doubt));
         Assert.Contains(TableCheck.Of(path, Schema(field)).Notes, note => note.Contains(doubt, StringComparison.Ordinal));
         Assert.False(Warns(path, field, "{'asWritten': true}"));
+    }
+
+    [Fact]
+    public void Read_TwoDigitYearInTheNearFuture_Warns()
+    {
+        string date = FormattableString.Invariant($"05/03/{DateTime.UtcNow.AddYears(2):yy}");
+
+        Assert.True(Warns(Column(date), "'type': 'date', 'format': '%d/%m/%y'", "{}", "which is read as a date in the future"));
     }
 
     [Theory]

@@ -57,19 +57,6 @@ public sealed class NotationTests : FolderTests
         Assert.Contains(warnings, w => w.StartsWith($"{Folder["table.csv"]}: 'x' has '1.304', read with", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Read_MarkerThatCouldBeACategory_IsAWarningForPredictions()
-    {
-        using var rows = Open(new("x", FieldType.Category) { Levels = ["Mild", "Severe"] }, "x,y\nNone,a\nn/a,a\nNone,a");
-        while (rows.Read()) { }
-
-        Assert.Empty(rows.Misfits.All);
-        Assert.Equal(
-            ["'x' has 'None' in 2 rows, which is not among its categories. Such cells count as missing."],
-            rows.Misfits.PredictionWarnings.Select(warning => warning.Text)
-        );
-    }
-
     private string Refusal(SchemaField field, string table) => Assert.Throws<InvalidDataException>(() => Read(field, table)).Message;
 
     private SchemaRows Open(SchemaField field, string table) =>

@@ -83,8 +83,8 @@ internal sealed class DataCheck
         }
 
         _acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
-        bool changesValues = (path is null ? mapping : check.Mapping)?.Fields.Values.Any(entry => entry.ChangesValues) == true;
-        string? needed = changesValues ? path ?? given : null;
+        var stored = path is null ? mapping : check.Mapping;
+        string? needed = stored is { IsEmpty: false } ? path ?? given : null;
         _acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(_schema), check), needed);
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
         TableRemarks.Record(parsed.GetValue(_json) ? check.Diagnostics : []);

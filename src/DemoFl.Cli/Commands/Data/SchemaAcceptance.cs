@@ -78,14 +78,19 @@ internal sealed class SchemaAcceptance
         }
     }
 
-    /// <summary>Keeps the findings about an accepted schema for the owner's page, and the path of a mapping that changes values.</summary>
+    /// <summary>Keeps the findings about an accepted schema for the owner's page, and the path of its mapping.</summary>
     public void Keep(ParseResult parsed, OwnTable table, StoredCheck check, string? mapping)
     {
         if (!parsed.GetValue(_skip))
         {
             var place = PlaceOf(parsed, table);
             TryWrite(place, check.Write);
-            TryWrite(place.Beside, book => CheckedMapping.Write(book, mapping));
+            if (Directory.Exists(Path.GetDirectoryName(place.InState)))
+            {
+                TryWrite(place.InState, book => CheckedMapping.Write(book, file: null));
+            }
+
+            TryWrite(place, book => CheckedMapping.Write(book, mapping));
         }
     }
 

@@ -49,10 +49,23 @@ test_that("labels become titles, units and the labels of categories, and declare
   expect_equal(fields$sex[c("title", "missingValues")], list(title = "Sex at birth", missingValues = list("", "9")))
   expect_equal(fields$smoker$type, "boolean")
   expect_equal(fields$age$missingValues, list("", "997"))
+  expect_equal(fields$age$missingRanges, list(list(minimum = 990)))
   expect_null(fields$age$categories)
   expect_lt(fields$age$constraints$maximum, 990)
   expect_equal(fields$mass[c("title", "unit")], list(title = "Body mass", unit = "kg"))
   expect_equal(fields$visit.factor[c("categories", "title")], list(categories = list("Yes", "No"), title = "Seen again?"))
+})
+
+test_that("the sites' exports lose the values of an open missing range, as the frames do", {
+  hours <- rep(c(21:58, 97, 98), 6)
+  export <- data.frame(hours, group = rep(c("a", "b", "b"), 80))
+  labelled <- export
+  labelled$hours <- haven_column(hours, NULL, na_range = c(97, Inf))
+  files <- c(north = "north.csv", east = "east.csv", south = "south.csv")
+  for (file in files) utils::write.csv(export, file, row.names = FALSE)
+
+  result <- rehearse(files, task = "table-one", level = "audited", schema = draft_schema(labelled), columns = "hours", progress = FALSE)
+  expect_equal(result$tables$numbers$mean, mean(21:58))
 })
 
 test_that("in the C locale, models of such columns equal R's, and a frame with another order gives a warning", {

@@ -1,0 +1,83 @@
+namespace DemoFl.Tables;
+
+/// <summary>
+/// Follows the reading of a table for a job. It refuses the table if the result would be wrong although no cell violates the schema, and
+/// otherwise words the doubts for the owner. Under differential privacy, no row decides a refusal.
+/// </summary>
+internal sealed class JobSurvey
+{
+    private readonly SchemaRows _rows;
+    private readonly (int Field, ValueSurvey Values, ValueGuard Guard)[] _columns;
+
+    /// <param name="rows">A table of which no row has been read.</param>
+    /// <param name="fields">The numbers and dates that are read.</param>
+    public JobSurvey(SchemaRows rows, IEnumerable<int> fields)
+    {
+        _rows = rows;
+        _columns =
+        [
+            .. from index in fields
+            let field = rows.Schema.Fields[index]
+            let mapping = rows.MappingOf(index)
+            select (index, new ValueSurvey(field, mapping), new ValueGuard(field, mapping)),
+        ];
+    }
+
+    public IEnumerable<Diagnostic> Warnings => _columns.SelectMany(column => column.Values.Warnings());
+
+    private string Path => _rows.Table.Path;
+
+    /// <summary>Call it before the first row is read.</summary>
+    /// <exception cref="MisfitException">The table is refused.</exception>
+    public void Begin()
+    {
+        if (_rows.Clamps)
+        {
+            Array.ForEach(_columns, column => column.Guard.RequireAnswers(Path));
+        }
+        else if (_rows.AssumedPoints is [var assumed, ..])
+        {
+            throw new MisfitException(
+                $"{Path}: nothing shows whether the points in '{assumed.Subject}' separate decimals or thousands. "
+                    + "Append ,decimal=point to the path for decimals, or ,decimal=comma for thousands."
+            )
+            {
+                Told = "its table has numbers whose decimal mark is unclear; its owner must state it with the table's option decimal",
+            };
+        }
+    }
+
+    /// <summary>Takes the current row.</summary>
+    public void Add()
+    {
+        foreach (var (field, values, guard) in _columns)
+        {
+            values.Add(_rows, field);
+            guard.Add(_rows[field]);
+        }
+    }
+
+    /// <summary>Call it after the last row.</summary>
+    /// <param name="summaryLine">See <see cref="DataRows.ClosingSummaryLine"/>.</param>
+    /// <exception cref="MisfitException">The table is refused.</exception>
+    public void End(int? summaryLine)
+    {
+        if (_rows.Clamps)
+        {
+            return;
+        }
+
+        if (summaryLine is { } line)
+        {
+            throw new MisfitException(
+                $"{Path}:{line}: the last row is labelled as a summary, but does not match the rows above. Remove it. "
+                    + "If it is data, put \"keepTotals\": true into the mapping."
+            )
+            {
+                Told = "its table ends with a row that is labelled as a summary; its owner must remove it, or declare it to be data",
+            };
+        }
+
+        Array.ForEach(_columns, column => column.Guard.RequireMeant(Path, column.Values));
+    }
+}

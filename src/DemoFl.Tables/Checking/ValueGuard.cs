@@ -1,0 +1,178 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Tables;
+
+/// <summary>
+/// Refuses a job whose column has values that fit the schema, but would make its result wrong: one about which the schema's question is
+/// still open, or an evident missing-value code, placeholder or century. <see cref="ValueSurvey"/> warns of the weaker suspicions.
+/// </summary>
+internal sealed partial class ValueGuard
+{
+    /// <summary>In fewer rows, a number such as 0, -1 or 99 may be chance.</summary>
+    private const int SeveralRows = 3;
+
+    private const double TenYears = 3_653;
+
+    private const string Confirm = "If the values are right, put \"asWritten\": true into the column's mapping.";
+
+    private readonly SchemaField _field;
+    private readonly FieldMapping _mapping;
+
+    /// <summary>The numbers and dates about which the question asks, and which nobody has declared missing.</summary>
+    private readonly double[] _openCodes,
+        _openDays;
+
+    /// <summary>The number above which the question takes values for those of another unit; null if it has no such doubt.</summary>
+    private readonly double? _otherUnitAbove;
+
+    /// <summary>The rows of each common or open code, as the file writes it.</summary>
+    private readonly Dictionary<double, int> _rows;
+
+    private double _highest = double.NegativeInfinity;
+
+    public ValueGuard(SchemaField field, FieldMapping mapping)
+    {
+        _field = field;
+        _mapping = mapping;
+
+        // A schema stores only the text of its questions.
+        string question = field.Question ?? "";
+        var codes = CodeQuestion().Matches(question).Select(NumberIn).Where(code => !field.IsInMissingRange(code));
+        _openCodes = field.IsNumeric ? [.. codes.Except(MissingCodes.DeclaredBy(field, mapping))] : [];
+        var days = DateQuestion().Matches(question).Select(match => DateCells.DayOfPlaceholder(match.Groups[1].Value));
+        var declaredDays = field.Missing.Concat(mapping.Missing).Select(DateCells.DayOfPlaceholder);
+        _openDays = field.IsNumeric ? [] : [.. days.Except(declaredDays).OfType<double>()];
+        _otherUnitAbove = UnitQuestion().Match(question) is { Success: true } bound ? 10 * NumberIn(bound) : null;
+        _rows = MissingCodes.All.Union(_openCodes).ToDictionary(code => code, _ => 0);
+    }
+
+    private string Name => Misfit.Shown(_field.Name);
+
+    /// <summary>Takes the field's value of the current row.</summary>
+    public void Add(double value)
+    {
+        if (value > _highest)
+        {
+            _highest = value;
+        }
+
+        double written = AsWritten(value);
+        if (_rows.TryGetValue(written, out int rows))
+        {
+            _rows[written] = rows + 1;
+        }
+    }
+
+    /// <summary>Refuses an open question whatever the rows have, as a job with differential privacy must.</summary>
+    /// <exception cref="MisfitException">The question leaves open what a value means.</exception>
+    public void RequireAnswers(string path)
+    {
+        if (!_mapping.IsAsWritten && (_openCodes is not [] || _openDays is not [] || _otherUnitAbove is not null))
+        {
+            throw Unanswered(path, isIndependentOfRows: true);
+        }
+    }
+
+    /// <summary>Judges the rows, after the last of them.</summary>
+    /// <exception cref="MisfitException">A value would be misread.</exception>
+    public void RequireMeant(string path, ValueSurvey values)
+    {
+        if (_mapping.IsAsWritten)
+        {
+            return;
+        }
+
+        double[] evident = _field.IsNumeric ? [.. EvidentCodes(values.Spread().Converted(AsWritten))] : [];
+        bool hasOpenCode = _openCodes.Any(code => evident.Contains(code) || _rows[code] >= (MayBeChance(code) ? SeveralRows : 1));
+        bool hasOpenDay = values.Placeholders.Any(date => DateCells.DayOfPlaceholder(date) is { } day && _openDays.Contains(day));
+        if (hasOpenCode || hasOpenDay || _highest > _otherUnitAbove)
+        {
+            throw Unanswered(path, isIndependentOfRows: false);
+        }
+
+        // A bound that is a code declares it a value, and a value beyond a bound is refused as a violation.
+        var undeclared = evident.Where(code => code != _field.Minimum && code != _field.Maximum && IsWithinBounds(code));
+        var remoteDates = values.Placeholders.Where(date => DateCodes.IsRemote(date) && !DateCodes.IsUnreadable(date));
+        if (undeclared.Select(MissingCodes.Text).Concat(remoteDates).FirstOrDefault() is { } cell)
+        {
+            throw new MisfitException(
+                $"{path}: '{Name}' has {cell}, which looks like a missing-value code. "
+                    + $"List it in the schema's \"missingValues\", or under \"missing\" in the column's mapping. {Confirm}"
+            )
+            {
+                Told =
+                    $"the column '{Name}' has a value that looks like a missing-value code, which the schema's \"missingValues\" "
+                    + "or the owner's mapping must declare; its node's output names the value",
+            };
+        }
+
+        if (values.HasShortYears && _highest > (DateTime.UtcNow - DateTime.UnixEpoch).TotalDays + TenYears)
+        {
+            throw new MisfitException(
+                $"{path}: '{Name}' has dates that are read as more than ten years in the future, because two-digit years run from "
+                    + $"1969 to 2068. Export the years with four digits. {Confirm}"
+            )
+            {
+                Told = $"the column '{Name}' has two-digit years whose century is unclear; its owner must export them with four digits",
+            };
+        }
+    }
+
+    private static bool MayBeChance(double code) => code is >= -1 and < 100;
+
+    private static double NumberIn(Match match) => double.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
+
+    /// <summary>Undoes the mapping's conversion, which hides a code.</summary>
+    private double AsWritten(double value) => _mapping.Converts ? Math.Round((value - _mapping.Offset) / _mapping.Factor, 6) : value;
+
+    private bool IsWithinBounds(double written)
+    {
+        double value = (written * _mapping.Factor) + _mapping.Offset;
+        return !_field.IsBelow(value) && !_field.IsAbove(value);
+    }
+
+    /// <summary>The column's extremes that are common codes, and lie too far from its other values to be chance.</summary>
+    private IEnumerable<double> EvidentCodes(NumberSpread numbers)
+    {
+        if (numbers.Distinct <= 2)
+        {
+            yield break;
+        }
+
+        double[] codes = [.. MissingCodes.Among(numbers).Where(code => code != 0)];
+        var others = numbers.Without(codes);
+        double largest = Math.Max(-others.Lowest, others.Highest);
+        foreach (double code in codes.Intersect([numbers.Lowest, numbers.Highest]))
+        {
+            int leastRatio = _rows[code] >= SeveralRows ? 2 : 5;
+            bool isFar = Math.Abs(code) >= 99 && Math.Abs(code) >= leastRatio * largest;
+            bool hasOtherSign = code <= -9 && others.Lowest >= 0;
+            if (isFar || hasOtherSign)
+            {
+                yield return code;
+            }
+        }
+    }
+
+    private MisfitException Unanswered(string path, bool isIndependentOfRows)
+    {
+        const string Remedy = "answer it in the schema, and remove the column's \"question\"";
+        string question = string.Concat(_field.Question!.Select(letter => char.IsControl(letter) ? ' ' : letter));
+        string doubt = _otherUnitAbove is null ? "missing-value codes" : "another unit";
+        return new MisfitException($"{path}: '{Name}' may be misread while its question is open; {Remedy}. It asks: {question}")
+        {
+            Told = $"the schema has an open question about {doubt} in the column '{Name}'; {Remedy}",
+            IsIndependentOfRows = isIndependentOfRows,
+        };
+    }
+
+    [GeneratedRegex(@"Is (-?[0-9]+(?:\.[0-9]+)?) a value, or a missing-value code\?")]
+    private static partial Regex CodeQuestion();
+
+    [GeneratedRegex(@"Is ([^?]+?) a date, or a placeholder\?")]
+    private static partial Regex DateQuestion();
+
+    [GeneratedRegex(@"All of one table's values lie far beyond ([0-9]+(?:\.[0-9]+)?), and count as written")]
+    private static partial Regex UnitQuestion();
+}

@@ -1,0 +1,60 @@
+using System.Buffers;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Tables;
+
+/// <summary>The rows that Markdown, psql, sqlcmd and people draw around a table's data: rulers, and a closing count of rows.</summary>
+internal static partial class LayoutRow
+{
+    /// <summary>The first bytes of such rows, to rule out most others quickly. Box-drawing characters begin with 0xE2.</summary>
+    private static readonly SearchValues<byte> Starts = SearchValues.Create([.. "-=_:+|("u8, 0xE2]);
+
+    /// <summary>Whether a row is layout wherever it stands. A row of single dashes may be negative findings.</summary>
+    public static bool Is(Row row)
+    {
+        if (FirstText(row) is not [var first, ..] text || !Starts.Contains(first) || char.IsAsciiDigit((char)text[^1]))
+        {
+            return false;
+        }
+
+        string[] cells = TextsOf(row);
+        if (cells is [var only] && RowCount().IsMatch(only))
+        {
+            return true;
+        }
+
+        return AreStrokes(cells) && cells.Any(cell => cell.Length >= 3);
+    }
+
+    /// <summary>Whether the row beneath the header has a dash or two in every column, although the next row has a number.</summary>
+    public static bool IsShortRuler(Row row, Row next)
+    {
+        string[] cells = TextsOf(row);
+        string[] below = TextsOf(next);
+        return cells.Length >= below.Length && AreStrokes(cells) && below.Any(cell => NumberParser.Read(cell) is not null);
+    }
+
+    private static ReadOnlySpan<byte> FirstText(Row row)
+    {
+        for (int i = 0; i < row.Count; i++)
+        {
+            if (row.TryGetNumber(i, out _) || !row.BytesOf(i).IsEmpty)
+            {
+                return row.BytesOf(i);
+            }
+        }
+
+        return [];
+    }
+
+    private static string[] TextsOf(Row row) =>
+        [.. Enumerable.Range(0, row.Count).Select(i => FormulaGuard.Unguarded(CellText.Of(row[i]))).Where(text => text.Length > 0)];
+
+    private static bool AreStrokes(string[] cells) => cells.All(Strokes().IsMatch);
+
+    [GeneratedRegex(@"^[:+| ]*[-=_\u2013\u2014\u2500-\u257F][-=_\u2013\u2014\u2500-\u257F:+| ]*$")]
+    private static partial Regex Strokes();
+
+    [GeneratedRegex(@"^\([0-9]+ rows?(\(s\))?( affected)?\)$", RegexOptions.ExplicitCapture)]
+    private static partial Regex RowCount();
+}
