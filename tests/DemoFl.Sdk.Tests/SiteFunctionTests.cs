@@ -110,7 +110,7 @@ public sealed class SiteFunctionTests : FolderTests
     }
 
     [Fact]
-    public async Task Rehearse_FunctionsWithSlips_WarnAndEachSiteHasItsOwnDraws()
+    public async Task Rehearse_FunctionsWithSlips_AreRefusedAndEachSiteHasItsOwnDraws()
     {
         var functions = new SiteFunctions()
             .Summed("means", (table, _) => new() { ["own"] = Mean(table), ["pooled"] = Mean(table) })
@@ -124,16 +124,16 @@ public sealed class SiteFunctionTests : FolderTests
         var parties = Names.Select(name => functions.ToParty(name, TableOf(name)));
         await using var sites = await Sites.RehearseAsync(parties, job, null, null, InTime);
 
-        foreach (string function in (string[])["means", "alike", "apart"])
-        {
-            await sites.SumAsync(function, new() { ["seed"] = 7 }, null, InTime);
-        }
+        var mean = await Assert.ThrowsAsync<SiteFunctionException>(() => SumAsync("means"));
+        Assert.Equal([new("", "not-a-sum")], mean.Faults);
+        Assert.StartsWith("The total of 'pooled' in", mean.Message, StringComparison.Ordinal);
+        Assert.Equal([new("", "same-seed")], (await Assert.ThrowsAsync<SiteFunctionException>(() => SumAsync("alike"))).Faults);
+        await SumAsync("apart");
 
         double[] draws = await DrawAsync(seed: 7);
         Assert.Equal(draws, await DrawAsync(seed: 7));
         Assert.Equal(6, draws.Union(await DrawAsync(seed: 8)).Count());
-        var warnings = sites.Diagnostics.Where(found => found.IsWarning).Select(found => $"{found.Code} {found.Subject}");
-        Assert.Equal(["not-a-sum means: pooled", "same-seed alike"], warnings);
+        Assert.DoesNotContain(sites.Diagnostics, found => found.IsWarning);
         Assert.All(Names, name => Assert.Equal($"{Environment.Version}", sites.SiteVersions[name]["dotnet"]));
         Assert.Throws<ArgumentException>(() => functions.BySite("draw"));
 
@@ -141,6 +141,8 @@ public sealed class SiteFunctionTests : FolderTests
 
         static NamedValues Resampled(SiteTable table, Random random) =>
             new() { ["sum"] = random.GetItems(table.Numbers("x"), table.Rows).Sum() };
+
+        Task SumAsync(string function) => sites.SumAsync(function, new() { ["seed"] = 7 }, null, InTime);
 
         async Task<double[]> DrawAsync(int seed) =>
             (await sites.ReleaseAsync("draw", new() { ["seed"] = seed }, cancellationToken: InTime)).Numbers("x");

@@ -1,4 +1,7 @@
-"""Drawn site functions in Python and R, of which every other one has a slip. 95 % of those must warn, and no correct one may."""
+"""Drawn site functions in Python and R, of which every other one has a slip. 95 % of those must be refused.
+
+No correct one may be refused or warned of.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ import tempfile
 import time
 import warnings
 from pathlib import Path
-from typing import Dict, List, NamedTuple, Sequence, Set
+from typing import Dict, List, NamedTuple, Optional, Sequence, Set
 
 import numpy as np
 import pandas as pd
@@ -21,23 +24,28 @@ from function_sources import Draw
 FUNCTIONS_IN_A_JOB = 20
 CALLS = 4
 
-CODES = {
+FAULTS = {
     "no sum": {"not-a-sum", "order-by-site"},
     "own rows": {"not-a-sum", "basis-by-site"},
     "one seed": {"same-seed"},
     "earlier call": {"depends-on-calls"},
+    "never equal": {"never-equal"},
 }
 
 
 class Outcome(NamedTuple):
     function: Draw
-    codes: Set[str]
+    faults: List[Optional[str]]
+    """The kind of each call's refusal, or None if it was answered."""
+    warnings: Set[str]
     seconds: List[float]
     """Of each call."""
 
     @property
     def is_right(self) -> bool:
-        return not self.codes if self.function.kind is None else bool(self.codes & CODES[self.function.kind])
+        if self.function.kind is None:
+            return not any(self.faults) and not self.warnings
+        return set(self.faults) <= FAULTS[self.function.kind]
 
 
 def tables() -> Dict[str, pd.DataFrame]:
@@ -56,12 +64,17 @@ def try_function(sites: demofl.Sites, function: Draw, calls: int) -> Outcome:
     """Its first call has a coefficient of zero, as that of a fit has."""
     sites.choose(key=function.number, value=30)
     earlier = len(sites.diagnostics)
+    faults: List[Optional[str]] = []
     seconds = []
     for call in range(calls):
         began = time.perf_counter()
-        sites.call(function.name, {"beta": 0.01 * call, "seed": 11})
+        try:
+            sites.call(function.name, {"beta": 0.01 * call, "seed": 11})
+            faults.append(None)
+        except demofl.SiteFunctionError as error:
+            faults.append(error.faults[0].kind)
         seconds.append(time.perf_counter() - began)
-    return Outcome(function, {found.code for found in sites.diagnostics[earlier:]}, seconds)
+    return Outcome(function, faults, {found.code for found in sites.diagnostics[earlier:]}, seconds)
 
 
 def rehearse(numbers: Sequence[int], language: str, folder: Path, calls: int = CALLS) -> List[Outcome]:
@@ -75,7 +88,7 @@ def rehearse(numbers: Sequence[int], language: str, folder: Path, calls: int = C
 
 
 def report_cost(language: str, outcomes: List[Outcome]) -> None:
-    """Later calls are not checked, so a function's last call stands for the time without checks."""
+    """Later calls with other numbers are not checked, so a function's last call stands for the time without checks."""
     print(f"{language}: the last call takes a median of {statistics.median(outcome.seconds[-1] for outcome in outcomes):.3f} s")
     for call in range(CALLS - 1):
         added = [outcome.seconds[call] - outcome.seconds[-1] for outcome in outcomes]
@@ -96,19 +109,19 @@ def main() -> int:
         for start in range(0, len(numbers), FUNCTIONS_IN_A_JOB):
             with tempfile.TemporaryDirectory(prefix="draw-") as folder:
                 outcomes += rehearse(numbers[start:start + FUNCTIONS_IN_A_JOB], language, Path(folder))
-        if outcomes:
-            report_cost(language, outcomes)
+        if correct := [outcome for outcome in outcomes if outcome.function.kind is None]:
+            report_cost(language, correct)
     return _judge([*by_language["python"], *by_language["r"]])
 
 
 def _judge(outcomes: List[Outcome]) -> int:
     for outcome in outcomes:
         if not outcome.is_right:
-            print(f"draw {outcome.function.number} ({outcome.function.kind or 'correct'}) has {sorted(outcome.codes) or 'no warning'}:")
+            print(f"draw {outcome.function.number} ({outcome.function.kind or 'correct'}) has {outcome.faults} and {outcome.warnings}:")
             print(f"  {outcome.function.entries}")
     slips = [outcome.is_right for outcome in outcomes if outcome.function.kind is not None]
     correct = [outcome.is_right for outcome in outcomes if outcome.function.kind is None]
-    print(f"{sum(slips)} of {len(slips)} functions with a slip warn of it, and {correct.count(False)} of {len(correct)} correct ones warn")
+    print(f"{sum(slips)} of {len(slips)} slips are refused, and {correct.count(False)} of {len(correct)} correct functions fail or warn")
     return 0 if all(correct) and sum(slips) >= 0.95 * len(slips) else 1
 
 

@@ -7,7 +7,7 @@ from typing import Dict, List, NamedTuple, Optional
 
 NUMBERS = ["age", "marker", "visits"]
 GROUPS = ["arm", "stage"]
-KINDS = ["no sum", "own rows", "one seed", "earlier call"]
+KINDS = ["no sum", "own rows", "one seed", "earlier call", "never equal"]
 
 SCHEMA = {
     "fields": [
@@ -39,7 +39,8 @@ PYTHON = {
     "no sum": [
         "t.X.mean()", "t.X.max()", "t.X.median()", "t.X.std()", "t.pivot_table('X', 'G', observed=False)", "t.X.quantile([0.25, 0.75])",
         "t.G.value_counts(normalize=True)", "t[['X', 'Y']].cov()", "t.G.nunique()", "t.X.sum() ** 2", "np.log(t.X.sum())",
-        "t.groupby('G', observed=False).X.mean()", "t.died.sum() / len(t)", "t.G.value_counts().values"],
+        "t.groupby('G', observed=False).X.mean()", "t.died.sum() / len(t)", "t.G.value_counts().values",
+        "t.X.sample(frac=1, replace=True, random_state=demofl.rng(seed).integers(2**31)).mean()", "t.died.max()", "t.X.count() - 1"],
     "own rows": [
         "((t.X - t.X.mean()) * t.Y).sum()", "((t.X - t.X.mean()) / t.X.std() * t.died).sum()", "np.histogram(t.X.dropna(), 5)[0]",
         "t.died.groupby(pd.qcut(t.X, 3, labels=['a', 'b', 'c']), observed=False).sum()", "t.X.fillna(t.X.mean()).sum()",
@@ -52,6 +53,7 @@ PYTHON = {
     "earlier call": [
         "(t.X > state.get(ID, 0)).sum()", "t.X.sum() * state.get(ID, 1)", "(t.X - state[ID]).sum() if ID in state else 0.0",
         "t.X.sum() * count(ID)"],
+    "never equal": ["(t.died == 'yes').sum()", "t.X[t.G == 'Drug'].sum()", "t.stage.isin([3, 4]).sum()"],
 }
 
 R = {
@@ -75,6 +77,7 @@ R = {
         "{ set.seed(seed); sum(sample(t$X, replace = TRUE), na.rm = TRUE) }", "{ set.seed(42); rnorm(3) }",
         "{ base::set.seed(seed + 1); sum(t$X, rnorm(sum(is.na(t$X)), K), na.rm = TRUE) }"],
     "earlier call": ["sum(t$X > get0('vID', state, ifnotfound = 0), na.rm = TRUE)", "sum(t$X, na.rm = TRUE) * count(ID)"],
+    "never equal": ["sum(t$died == 'yes', na.rm = TRUE)", "sum(t$X['Drug' == t$G], na.rm = TRUE)", "sum(t$stage %in% 3:4)"],
 }
 
 PYTHON_START = '''import random, demofl, numpy as np, pandas as pd

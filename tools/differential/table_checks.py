@@ -61,8 +61,14 @@ def held_out(run, predictions, shown, share):
             yield f"the held-out {name} is given as {value}, but is {mean:.4g} ± {error:.2g} on as many fresh rows"
 
 
+def with_unknown_category(rows, name):
+    changed = rows.assign(**{name: rows[name].cat.add_categories("annex")})
+    changed.loc[39, name] = "annex"
+    return changed
+
+
 def one_prediction(run, is_trees):
-    """The command, Python and XGBoost agree on new rows, of which some lie beyond the bounds or have an unknown category."""
+    """The command, Python and XGBoost agree on new rows, of which some lie beyond the bounds. An unknown category is refused."""
     table = run.table
     rows = run.table.fresh[:40].drop(columns=run.table.target)
     unusual = []
@@ -70,16 +76,22 @@ def one_prediction(run, is_trees):
         bounds = run.fields[name].get("constraints", {})
         if table.kinds[name] in CONTINUOUS and {"minimum", "maximum"} <= set(bounds):
             width = bounds["maximum"] - bounds["minimum"]
-            rows.loc[0:2, name] = bounds["maximum"] + np.ceil(width)
-            rows.loc[3:4, name] = bounds["minimum"] - np.ceil(width)
+            # An even number is no code such as 999.
+            rows.loc[0:2, name] = 2 * np.ceil((bounds["maximum"] + width) / 2)
+            rows.loc[3:4, name] = 2 * np.floor((bounds["minimum"] - width) / 2)
             unusual.append(name)
     known = rows
     rows = rows.copy()
+    unknown = None
     for name in table.inputs:
         if table.kinds[name] in ("category", "many") and "categories" in run.fields[name]:
-            rows[name] = rows[name].cat.add_categories("annex")
-            rows.loc[39, name] = "annex"
-            unusual.append(name)
+            if "rareAs" in run.fields[name]:
+                rows = with_unknown_category(rows, name)
+                unusual.append(name)
+            else:
+                unknown = name
+    if unknown is not None and not run.refuses(with_unknown_category(known, unknown), unknown):
+        yield f"model predict does not refuse an unknown category in {unknown}"
 
     command, warned = run.predict(rows)
     python, warned_in_python = run.predict_in_python(rows)

@@ -68,6 +68,14 @@ class TableRun:
         done = self.command("model", "predict", self.model_path, f"--data={data}", "--all", f"--out={out}")
         return self._predictions(pd.read_csv(out, float_precision="round_trip")), "\n".join(done.errors)
 
+    def refuses(self, frame, column):
+        """Whether the command refuses to predict these rows, and names the column."""
+        try:
+            self.predict(frame)
+        except Refusal as refusal:
+            return column in str(refusal)
+        return False
+
     def predict_in_python(self, frame):
         with warnings.catch_warnings(record=True) as caught:
             warnings.simplefilter("always")

@@ -19,46 +19,11 @@ internal static class FunctionCodes
         "Open a new job to run the edited code."
     );
 
-    public static readonly DiagnosticCode NeverEqual = new(
-        "never-equal",
-        Analyst,
-        "On the sample, a site function compares a column with a value that it cannot have, such as a yes-or-no column with a text.",
-        "Compare a yes-or-no column with 1 or 0, and a column of categories with one of the schema's categories."
-    );
-
-    public static readonly DiagnosticCode NotASum = new(
-        "not-a-sum",
-        Analyst,
-        "A summed function's result on the sample is not the sum of its results on two parts, so its total is not the pooled value.",
-        "Return sums and counts, and pass centres and bin edges as arguments. Declare a term that is meant for each site with `by_site`."
-    );
-
-    public static readonly DiagnosticCode OrderBySite = new(
-        "order-by-site",
-        Analyst,
-        "On the sample, the order of a summed array depends on the rows, so the sites would add unlike cells.",
-        "Return the numbers with their labels, or put them into a fixed order, as `sort_index` and `reindex` do in pandas."
-    );
-
-    public static readonly DiagnosticCode BasisBySite = new(
-        "basis-by-site",
-        Analyst,
-        "On the sample, a summed result has a term such as `scale(age)` or `poly(age, 2)`, which each site derives from its own rows.",
-        "State the centre, knots or breaks, as in `scale(age, 60, 10)` or `poly(age, 2, raw = TRUE)`."
-    );
-
     public static readonly DiagnosticCode SameSeed = new(
         "same-seed",
         Analyst,
-        "A site function gives a random generator the same seed at every site, so the sites' draws are not independent.",
+        "A site function gives a random generator the same seed at every site, which is wrong if the sites must draw independently.",
         "Use `demofl.rng(seed)` in Python, `set.seed(site_seed(seed))` in R, or `SiteFunctions.CreateRandom(seed)` in C#."
-    );
-
-    public static readonly DiagnosticCode DependsOnCalls = new(
-        "depends-on-calls",
-        Analyst,
-        "On the sample, a site function's result depends on the job's earlier calls, which a site forgets when it restarts.",
-        "Pass the function all that it needs as arguments, and keep only caches in global variables."
     );
 
     public static readonly DiagnosticCode ChainedAssignment = new(
@@ -88,8 +53,8 @@ internal static class FunctionCodes
     public static readonly DiagnosticCode ChecksIncomplete = new(
         "checks-incomplete",
         Analyst,
-        "A site function is too slow on the sample, or cannot be run again, so some checks for mistakes were left out.",
-        "Give a smaller `sample`, or compare a rehearsal with the result on the pooled rows."
+        "A site function cannot be run again on the sample, or fails on its parts, so some checks for mistakes were left out.",
+        "Compare a rehearsal with the result on the pooled rows."
     )
     {
         Severity = DiagnosticSeverity.Note,
@@ -98,7 +63,7 @@ internal static class FunctionCodes
     public static readonly DiagnosticCode VersionsDiffer = new(
         "versions-differ",
         Analyst,
-        "The sites have computed a result with different major versions of the interpreter or of a package.",
-        "Ask the owners to install the same version, or rehearse with each and compare the results."
+        "The sites, or the sites and the analyst, have different major versions of the interpreter or of a package.",
+        "Install the sites' version for the sample and for rehearsals, and ask the owners to agree on one if theirs differ."
     );
 }

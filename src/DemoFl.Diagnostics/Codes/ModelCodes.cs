@@ -8,8 +8,8 @@ internal static class ModelCodes
     public static readonly DiagnosticCode CellsOutsideSchema = new(
         "cells-outside-schema",
         Analyst,
-        "Cells do not fit the model's schema. A number beyond the bounds is used as it is. An unreadable cell counts as missing, and so "
-            + "does an unknown category unless the schema has `rareAs`.",
+        "Cells do not fit the model's schema, but the model has a rule for them: a number beyond the bounds is used as it is, a rare value "
+            + "follows `rareAs`, and a prediction does not need the target.",
         "Correct the cells, and blank those that stand for a missing value."
     );
 
@@ -87,20 +87,6 @@ internal static class ModelCodes
         Analyst,
         "`--split` and `--model` do not apply to boosted trees. Every row is used.",
         "Leave the option out."
-    );
-
-    public static readonly DiagnosticCode ColumnsByPosition = new(
-        "columns-by-position",
-        Analyst,
-        "The model does not store its columns' names, so it takes the table's columns in their order.",
-        "Order the columns as in training, or train the model again with a schema."
-    );
-
-    public static readonly DiagnosticCode TableLacksClasses = new(
-        "table-lacks-classes",
-        Analyst,
-        "The table has fewer classes than a model that does not store their names, so they may be numbered wrongly.",
-        "Append `,classes=NAME/NAME/...` with all classes to the table's path."
     );
 
     public static readonly DiagnosticCode SolverTensorsExported = new(

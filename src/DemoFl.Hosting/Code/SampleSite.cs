@@ -17,6 +17,8 @@ internal sealed class SampleSite : ISampleSite, IAsyncDisposable
         _workspace = workspace;
     }
 
+    public SiteVersions Versions => _process.Versions;
+
     public bool HasFiles => Directory.EnumerateFileSystemEntries(_workspace).Any();
 
     /// <inheritdoc cref="FunctionsProcess.Functions"/>

@@ -112,7 +112,7 @@ internal sealed class DriverSession : IAsyncDisposable
         _job!.OnProgress = progress.Set;
         var result = await SendAsync(call, request.Returns is null ? _sample.Name : "the example in `returns`", cancel);
         Versions = result.Record.Versions.ToDictionary(site => site.Key, site => site.Value.Packages);
-        DiagnosticSink.Report(VersionCheck.WarningsFor(result.Record.Versions));
+        DiagnosticSink.Report(VersionCheck.WarningsFor(result.Record.Versions, _sample.Versions));
         DiagnosticSink.Report(result.Record.Imprecise.Select(name => ImpreciseTotal(request.Function, name)));
         if (!result.IsStored && _following.IsCompleted)
         {
@@ -286,6 +286,12 @@ internal sealed class DriverSession : IAsyncDisposable
 
         request = _sample.Checked(request);
         int maxRows = request.MaxRows ?? mark?.MaxRows ?? DrivenKeys.ReleasedRowsIn(Job.Settings);
+        if (request.Returns is not null && _sample.HasRefused(function))
+        {
+            // An example of the result spares the run on the sample, but does not undo a refusal.
+            await _sample.LayoutAsync(request, isReleased, maxRows, cancel);
+        }
+
         return request.Returns switch
         {
             null => await _sample.LayoutAsync(request, isReleased, maxRows, cancel),

@@ -12,6 +12,8 @@ internal sealed class OwnSampleSite(OwnFunctions functions, TableValue? sample) 
 {
     private readonly ISiteFunctions _ofCalls = functions.For(sample);
 
+    public SiteVersions Versions => InProcessFunctions.Versions;
+
     public async Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancellation)
     {
         var bound = run.IsTrial ? functions.For(run.Table ?? sample) : _ofCalls;
@@ -19,13 +21,11 @@ internal sealed class OwnSampleSite(OwnFunctions functions, TableValue? sample) 
         SiteRandom.Current = random;
         var arguments = Salted(run.Arguments, run.Salt);
 
-        var cpuBefore = Environment.CpuUsage.TotalTime;
         var watch = Stopwatch.StartNew();
         var value = await bound.CallAsync(run.Function, run.IsReleased, arguments, run.Labels, cancellation);
-        var effort = SampleResult.EffortOf(watch.Elapsed, Environment.CpuUsage.TotalTime - cpuBefore);
 
         string[] given = [.. SeedsIn(run.Arguments).Select(seed => $"{seed.Value}")];
-        return new SampleResult(value, effort) { Seeds = random.IsUsed ? [] : given };
+        return new SampleResult(value, watch.Elapsed) { Seeds = random.IsUsed ? [] : given };
     }
 
     private static IEnumerable<(string Name, long Value)> SeedsIn(MapValue arguments)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.JobCode;
@@ -36,6 +37,9 @@ internal sealed class SampleFunctions : IAsyncDisposable
     /// <summary>The text of the job's schema; null if it has none, or this machine has no functions.</summary>
     public string? Schema { get; private set; }
 
+    /// <summary>The versions with which the functions run on this machine.</summary>
+    public SiteVersions Versions => _functions?.Versions ?? SiteVersions.None;
+
     /// <summary>The sample in words.</summary>
     public string Name => _folder is null ? "the sample" : "rows drawn from the schema";
 
@@ -69,7 +73,10 @@ internal sealed class SampleFunctions : IAsyncDisposable
             await sample.LoadAsync(request, code, options, cancellation);
             if (ArgumentRules.Of(sample.Marks ?? [], values.IsInProject()) is { } rules)
             {
-                sample._arguments = new ArgumentCheck(rules, request.Schema is null ? null : new TableHandover(request));
+                // Only the sites know their tables' own names, and each checks them.
+                var table = request.Schema is null ? null : new TableHandover(request);
+                bool isForR = code?.Entry == CodeArchive.RFunctions;
+                sample._arguments = new ArgumentCheck(rules, table, isForR, ownersColumns: () => table!.FieldNames);
             }
 
             return sample;
@@ -95,8 +102,11 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs a function on the sample, warns of its mistakes, and returns the layout of its result.</summary>
-    /// <exception cref="SampleFailedException">The function fails.</exception>
+    /// <summary>Whether a call of this function was refused for a mistake.</summary>
+    public bool HasRefused(string function) => _checks?.HasRefused(function) == true;
+
+    /// <summary>Runs a function on the sample, checks it for mistakes, and returns the layout of its result.</summary>
+    /// <exception cref="SampleFailedException">The function fails, or has a mistake.</exception>
     /// <exception cref="InvalidDataException">It cannot run here, or no site function can have its result.</exception>
     public async Task<ResultLayout> LayoutAsync(DriverRequest request, bool isReleased, int maxRows, CancellationToken cancel)
     {
@@ -119,18 +129,11 @@ internal sealed class SampleFunctions : IAsyncDisposable
         var mark = Marks!.First(known => known.Name == request.Function);
         if (mark.IsKept)
         {
+            SampleChecks.RequirePossibleComparisons(run.Function, result);
             return await KeptLayoutAsync(run, result.Value, cancel);
         }
 
         var layout = ResultLayout.Of(result.Value, maxRows);
-        if (_functions.HasFiles)
-        {
-            // The checks would take the files of all rows for those of a part, and then overwrite them.
-            string text = $"{request.Function} is not checked for mistakes, because the sample's workspace has files.";
-            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(request.Function, text));
-            return layout;
-        }
-
         var facts = new CallFacts(mark, FollowsOthers: _runs > 1, HasSiteArguments: request.SiteArguments is not null);
         await _checks!.RunAsync(run with { Labels = (layout as SummedLayout)?.Labels }, result, facts, cancel);
         return layout;
@@ -255,9 +258,10 @@ internal sealed class SampleFunctions : IAsyncDisposable
         _hasRows = table is not null || path is not null;
         try
         {
+            var loading = Stopwatch.StartNew();
             var site = await SampleSite.StartAsync(code!, options.Code, table?.Value, path, Note, cancellation);
             _functions = site;
-            _checks = new SampleChecks(site, splits) { HasFreshTrials = true };
+            _checks = new SampleChecks(site, splits) { HasFreshTrials = true, LoadTime = loading.Elapsed };
             Marks = site.Functions;
         }
         catch (CodeException e) when (options.Sample is null)
@@ -305,7 +309,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
     }
 }
 
-/// <summary>A function has failed on the analyst's own rows. The message has its traceback.</summary>
+/// <summary>A function has failed on the analyst's own rows, or shown a mistake there. The message has the details.</summary>
 internal sealed class SampleFailedException(CallFault fault, string message) : Exception(message)
 {
     public CallFault Fault => fault;

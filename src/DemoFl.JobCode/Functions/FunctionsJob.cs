@@ -40,7 +40,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         _job = job;
         _running = new RunningCall(idle, TimeProvider.System) { OutlastsRounds = HasScheduler };
         Consent = consent;
-        _check = job.Request.Rules is { } rules ? new ArgumentCheck(rules, job.Data.Handover) : null;
+        _check = job.Request.Rules is { } rules ? job.Data.CheckOf(rules, job.Code) : null;
         if (job.Code is { } code)
         {
             Packages = new PackageCheck(job.Settings, code, HasTable);

@@ -10,13 +10,7 @@ internal static class RunnerMessages
     private const string Summed = "summed";
     private const string Kept = "kept";
 
-    /// <summary>Only a runner of release 7 looks for the last one itself.</summary>
-    private static readonly DiagnosticCode[] Warnings =
-    [
-        FunctionCodes.NeverEqual,
-        FunctionCodes.ChainedAssignment,
-        FunctionCodes.OrderBySite,
-    ];
+    private static readonly DiagnosticCode[] Warnings = [FunctionCodes.ChainedAssignment];
 
     public static MapValue Load(string site, TableValue? table, string? path, bool isSample) =>
         new()
@@ -72,22 +66,14 @@ internal static class RunnerMessages
 
     public static SampleResult SampleResultIn(MapValue reply, TimeSpan elapsed)
     {
-        if (reply["cpuSeconds"] is not ArrayValue { Elements: double[] and [>= 0 and < int.MaxValue and var seconds] })
+        return new SampleResult(reply["result"], elapsed)
         {
-            return new SampleResult(reply["result"], Effort: null);
-        }
-
-        var result = new SampleResult(reply["result"], SampleResult.EffortOf(elapsed, TimeSpan.FromSeconds(seconds)));
-        if (reply["seeds"] is null)
-        {
-            return result;
-        }
-
-        return result with
-        {
-            Seeds = reply.Texts("seeds"),
-            OwnSeeds = reply.Texts("ownSeeds"),
+            NeverEqual = TextsOf("neverEqual"),
+            Seeds = TextsOf("seeds"),
+            OwnSeeds = TextsOf("ownSeeds"),
         };
+
+        string[] TextsOf(string name) => reply[name] is null ? [] : reply.Texts(name);
     }
 
     private static MarkedFunction FunctionOf(CallValue? item)

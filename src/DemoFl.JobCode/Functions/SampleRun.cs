@@ -10,12 +10,15 @@ internal interface ISampleSite
 
     /// <summary>Whether the functions have written to their workspace, so that a result may not follow from the given rows.</summary>
     bool HasFiles => false;
+
+    /// <summary>The software with which the functions run.</summary>
+    SiteVersions Versions => SiteVersions.None;
 }
 
 /// <summary>One run of a function on the analyst's machine: a call's own, or a trial that looks for mistakes.</summary>
 internal sealed record SampleRun(string Function, bool IsReleased, MapValue Arguments)
 {
-    /// <summary>Whether it runs in a newly loaded copy of the code, so that it neither sees nor changes the calls' state.</summary>
+    /// <summary>Whether it runs in a newly loaded copy of the code and an empty workspace, apart from the calls' state.</summary>
     public bool IsTrial { get; init; }
 
     /// <summary>A trial's rows; null for the whole sample.</summary>
@@ -39,23 +42,15 @@ internal sealed record SampleRun(string Function, bool IsReleased, MapValue Argu
 
 /// <summary>The outcome of a <see cref="SampleRun"/>.</summary>
 /// <param name="Value">The function's result.</param>
-/// <param name="Effort">See <see cref="EffortOf"/>. Null from a runner of release 7, which makes no trials.</param>
-internal sealed record SampleResult(CallValue? Value, TimeSpan? Effort)
+/// <param name="Elapsed">The time that it has taken.</param>
+internal sealed record SampleResult(CallValue? Value, TimeSpan Elapsed)
 {
-    /// <summary>The most by which other work on a machine is taken to slow a computation down.</summary>
-    private const int MaxSlowdown = 15;
+    /// <summary>For each comparison that no row can meet, sentences that complete "The function ...". A trial has none.</summary>
+    public string[] NeverEqual { get; init; } = [];
 
     /// <summary>The watched seeds, as texts.</summary>
     public string[] Seeds { get; init; } = [];
 
     /// <summary>Those of them that the function has set itself, and not a library or the code as it was loaded.</summary>
     public string[] OwnSeeds { get; init; } = [];
-
-    /// <summary>Estimates the time that a run takes on an idle machine, so that a busy one makes the same checks.</summary>
-    public static TimeSpan EffortOf(TimeSpan elapsed, TimeSpan cpu)
-    {
-        var computing = cpu < elapsed ? cpu : elapsed;
-        var waiting = elapsed - (cpu * MaxSlowdown);
-        return computing > waiting ? computing : waiting;
-    }
 }

@@ -65,6 +65,26 @@ internal sealed class SiteData
         return _digest;
     }
 
+    /// <summary>Checks a job's arguments against this table's columns.</summary>
+    /// <param name="rules">The job's declarations.</param>
+    /// <param name="code">Its code; null for a party's own functions.</param>
+    public ArgumentCheck CheckOf(ArgumentRules rules, CodeArchive? code)
+    {
+        return new ArgumentCheck(rules, Handover, isForR: code?.Entry == CodeArchive.RFunctions, OwnersColumns);
+
+        string[] OwnersColumns()
+        {
+            try
+            {
+                return Handover!.OwnersColumns(Source());
+            }
+            catch (Exception e) when (e is InvalidDataException or IOException)
+            {
+                throw new CallFaultException(CallFault.BadArguments, $"the table's header cannot be read to check a name: {e.Message}");
+            }
+        }
+    }
+
     /// <summary>Names, lengths and times stand for the content, which may be too large to read at every call.</summary>
     public static string DigestOfFiles(string root, IEnumerable<string> hiddenPaths)
     {

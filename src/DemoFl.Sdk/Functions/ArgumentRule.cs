@@ -3,7 +3,7 @@ using DemoFl.Functions;
 namespace DemoFl.Sdk;
 
 /// <summary>
-/// The values that a parameter of a site function takes, for <see cref="SiteFunctions.Declare"/>. A plain name has up to 64 ASCII letters,
+/// The values that a parameter of a site function takes, for <see cref="SiteFunctions.Declare"/>. A plain name has up to 64 letters,
 /// digits and underscores. Immutable.
 /// </summary>
 public sealed class ArgumentRule
@@ -12,7 +12,7 @@ public sealed class ArgumentRule
 
     private ArgumentRule(ParameterRule rule) => _rule = rule;
 
-    /// <summary>One or more plain names of the table's columns.</summary>
+    /// <summary>One or more names of the table's columns. A derived column's name must be plain.</summary>
     public static ArgumentRule Column { get; } = new(Of(ParameterKind.Column));
 
     /// <summary>One or more plain names of the schema's categories.</summary>

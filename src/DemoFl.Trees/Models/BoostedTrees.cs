@@ -45,6 +45,8 @@ public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<Imm
                 Predict(values)
             );
         }
+
+        UnusableCells.RequireNoneInInputs(rows);
     }
 
     /// <summary>Predicts rows whose values are by schema field.</summary>

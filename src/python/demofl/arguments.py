@@ -20,7 +20,7 @@ class _Rule(NamedTuple):
 
 
 column = _Rule("column")
-"""Declares a parameter that takes one or more plain names of the table's columns."""
+"""Declares a parameter that takes one or more names of the table's columns. A derived column's name must be plain."""
 
 category = _Rule("category")
 """Declares a parameter that takes one or more plain names of the schema's categories."""
@@ -44,7 +44,7 @@ def one_of(*choices: Union[str, float]) -> _Rule:
 def plain_name(pattern: str) -> _Rule:
     """Declares a parameter that takes one or more plain names which match a regular expression as a whole, such as ``"ENSG[0-9]+"``.
 
-    A plain name has up to 64 ASCII letters, digits and underscores. Other texts are refused, whatever the pattern admits.
+    A plain name has up to 64 letters, digits and underscores. Other texts are refused, whatever the pattern admits.
     """
     if not isinstance(pattern, str):
         raise TypeError(f"demofl.plain_name takes a regular expression as text, not {pattern!r}")

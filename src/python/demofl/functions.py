@@ -37,7 +37,7 @@ def summed(function: Optional[Callable[..., Any]] = None, *, by_site: Union[bool
 
     by_site
         The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or True for all.
-        The other entries are checked to be sums over persons. Write ``@demofl.summed(by_site=["score"])``.
+        A call is refused if another entry is no sum over persons. Write ``@demofl.summed(by_site=["score"])``.
     declared
         The values that each parameter takes, which every node enforces: ``demofl.column``, ``demofl.category``, ``demofl.formula``,
         ``demofl.unchecked``, :func:`one_of`, :func:`plain_name` or :func:`numbers`. Once a job has one declaration, all its other

@@ -201,7 +201,7 @@ class Result:
     ) -> Table:
         """Predicts the rows of a DataFrame or a file with a built-in model, trees, or a fitted formula such as a plan's ``question``.
 
-        A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
+        An unknown category or a code such as -999 is refused. Any other number beyond the schema's bounds is used, with a warning.
         A Cox model predicts no risk, but the hazard relative to a row of zeros and reference categories.
         """
         issued = JobWarnings(fail_on_warning, ignore_warnings)

@@ -41,10 +41,10 @@ def encode(booster: Any, table: Any) -> np.ndarray:
     """Return the model's features as a float32 matrix, with NaN for missing values.
 
     ``table`` is a pandas or Polars frame or a dict of columns, with the schema's names, units and categories. Other columns are ignored.
-    Dates are date objects or ISO 8601 text. Raises ValueError for an absent column or an unreadable value.
+    Dates are date objects or ISO 8601 text. Raises ValueError for an absent column or an unusable value.
 
-    As in ``demofl model predict``, a number beyond the schema's bounds is used as it is, and an unknown category counts as missing.
-    Both give a warning with the column and the number of rows.
+    As in ``demofl model predict``, an unknown category or a code such as -999 is refused. Any other number beyond the schema's bounds is
+    used as it is, with a warning.
     """
     task = booster.attr("demofl_table")
     if task is None:

@@ -67,13 +67,13 @@ def evaluate(table, expression):
     "(t['died'] == 'yes').sum()", "t.died.ne('no').sum()", "t.died.isin(['yes', 'y']).sum()", "t.died.map({'yes': 1, 'no': 0}).sum()",
     "len(t.query('died == \"yes\"'))", "t.died.value_counts().get('yes', 0)", "(t[['died']] == 'yes').sum()", "(t.arm == 'Drug').sum()",
     "(t.stage == 2).sum()", "t.groupby('died').size().reindex(['no', 'yes'], fill_value=0)"])
-def test_a_comparison_that_no_row_can_meet_warns(expression):
+def test_a_comparison_that_no_row_can_meet_is_found(expression):
     assert codes_of(evaluate, expression=expression) == ["never-equal"]
     assert not hasattr(pd.Series.isin, "__wrapped__")
 
 
 @pytest.mark.filterwarnings("ignore::FutureWarning")  # only older versions of NumPy say anything
-def test_a_comparison_outside_pandas_warns_unless_the_column_is_converted():
+def test_a_comparison_outside_pandas_is_found_unless_the_column_is_converted():
     def array(table):
         died = table["died"].to_numpy().astype(object)
         return np.sum(died == 1) + sum(row.died == "yes" for row in table.itertuples())
@@ -124,6 +124,13 @@ def test_a_trial_neither_sees_nor_changes_the_state_of_the_calls(load, body, mon
     monkeypatch.setenv("CALLS", "")
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path_factory.mktemp("empty")))
     call = load(body)
+
+    assert [call(op)["result"] for op in ("call", "call", "try", "try", "call")] == [1, 2, 1, 1, 3]
+
+
+def test_a_trial_has_an_empty_workspace(load, monkeypatch, tmp_path_factory):
+    monkeypatch.setenv("DEMOFL_WORKSPACE", str(tmp_path_factory.mktemp("workspace")))
+    call = load("tempfile.mkdtemp(dir=demofl.workspace()); return len(os.listdir(demofl.workspace()))")
 
     assert [call(op)["result"] for op in ("call", "call", "try", "try", "call")] == [1, 2, 1, 1, 3]
 

@@ -60,9 +60,6 @@ def test_pandas_types_do_not_change_the_codes():
 @pytest.mark.parametrize("column, cells, codes, message", [
     ("dose [mg]", [20, 1e39], [20, np.finfo(np.float32).max], "in 2 rows: the first has '20', beyond its maximum. Such numbers are used"),
     ("dose [mg]", [-1, "n/a"], [-1, np.nan], "in 1 row: the first has '-1', beyond its minimum"),
-    ("dose [mg]", [np.inf, 1], [np.nan, 1], "in 1 row: the first has 'inf', which is not a number. Such cells count as missing"),
-    ("group", ["AB", "A+"], [np.nan, np.nan], "'group' does not fit the schema in 2 rows: the first has 'AB', but its categories are B"),
-    ("stage", ["2", "3.0"], [np.nan, 0], "in 1 row"),
 ])
 def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(column, cells, codes, message):
     with pytest.warns(UserWarning, match=message) as caught:
@@ -74,18 +71,34 @@ def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(colum
 def test_cells_beyond_the_schema_reach_the_current_job():
     notices = []
     with sent_to(notices.append):
-        trees.encode(BOOSTER, {**TABLE, "group": ["AB", "A+"]})
+        trees.encode(BOOSTER, {**TABLE, "dose [mg]": [25, 1]})
     assert [notice.diagnostic.code for notice in notices] == ["cells-outside-schema"]
 
 
 @pytest.mark.parametrize("table, message", [
     ({**TABLE, "dose [mg]": ["1,5", None]}, "Column 'dose"),
     ({**TABLE, "seen": ["02/01/2026", None]}, "Column 'seen'"),
+    ({**TABLE, "dose [mg]": [np.inf, 1]}, "'inf' is not a finite number"),
+    ({**TABLE, "dose [mg]": [-999, 1]}, "'-999' is far beyond its bounds"),
+    ({**TABLE, "group": ["AB", "A"]}, "Column 'group': 'AB' is not among the model's categories B, A-, A"),
+    ({**TABLE, "stage": ["2", "3.0"]}, "Column 'stage': '2' is not among"),
+    ({**TABLE, "smokes": ["oui", "ja"]}, "Column 'smokes'"),
     ({}, "no column 'dose"),
 ])
 def test_a_table_that_does_not_fit_is_refused(table, message):
     with pytest.raises(ValueError, match=message):
         trees.encode(BOOSTER, table)
+
+
+def test_rare_as_takes_a_rare_category_but_no_other_coding():
+    fields = [{"name": "job", "type": "string", "categories": ["clerk", "other"], "rareAs": "other"}]
+    booster = SimpleNamespace(attr={"demofl_table": json.dumps({"schema": {"fields": fields}})}.get, feature_names=["job"])
+
+    with pytest.warns(UserWarning, match="count as 'other'"):
+        assert trees.encode(booster, {"job": ["mayor"]}).tolist() == [[1]]
+    for jobs in (["clerk"] * 90 + ["C"] * 10, list("ABCDEFGHIJ")):
+        with pytest.raises(ValueError, match="not among the model's categories"):
+            trees.encode(booster, {"job": jobs})
 
 
 def test_origins_are_subtracted_before_rounding():

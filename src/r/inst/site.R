@@ -47,22 +47,14 @@ answer <- function(site, request_path, reply_path) {
     {
       request <- with_fault("bad-arguments", read_value_file(request_path))
       options(demofl.site_key = request[["siteKey"]])
-      began <- cpu_seconds()
       handle <- switch(request[["op"]], load = load_code, call = call_function, try = try_function)
       reply <- handle(site, request)
-      if (site$is_sample) {
-        reply$cpuSeconds <- cpu_seconds() - began
-      }
       with_fault("bad-result", write_value_file(reply, reply_path))
     },
     demofl_fault = function(fault) {
       write_value_file(list(fault = as_text(fault$kind), detail = as_text(conditionMessage(fault))), reply_path)
     }
   )
-}
-
-cpu_seconds <- function() {
-  sum(proc.time()[c("user.self", "sys.self")])
 }
 
 raise_fault <- function(kind, ...) {
@@ -141,6 +133,14 @@ try_function <- function(site, request) {
   changed <- Filter(function(name) !identical(getOption(name), site$options[[name]]), setdiff(names(site$options), "demofl.site_key"))
   kept_options <- options(site$options[changed])
   on.exit(options(kept_options), add = TRUE)
+  workspace <- Sys.getenv("DEMOFL_WORKSPACE")
+  if (nzchar(workspace)) {
+    empty <- tempfile()
+    dir.create(empty)
+    Sys.setenv(DEMOFL_WORKSPACE = empty)
+    on.exit(Sys.setenv(DEMOFL_WORKSPACE = workspace), add = TRUE)
+    on.exit(unlink(empty, recursive = TRUE), add = TRUE)
+  }
   seeds <- new.env()
   if (!is.null(request[["salt"]])) {
     original <- replace_set_seed(watched_set_seed(seeds, request[["salt"]], unlist(request[["saltedSeeds"]])))
@@ -218,44 +218,47 @@ call_function <- function(site, request) {
       kept = kept_result(result)
     ))
   })
-  warning_of <- function(finding) {
-    text <- as_text(paste(request[["function"]], finding))
-    list(code = as_text("never-equal"), subject = text, text = text)
-  }
   if (length(site$impossible) > 0) {
-    reply$warnings <- lapply(site$impossible, warning_of)
+    reply$neverEqual <- lapply(site$impossible, as_text)
   }
   reply
 }
 
 # On the analyst's sample, the code's comparisons note a value that no row of a column can have. R makes them FALSE in silence.
 watch_comparisons <- function(site) {
-  categories <- lapply(Filter(is.factor, site$data), levels)
-  watched <- function(compare) {
+  watched <- function(compare, is_symmetric) {
     function(x, table) {
-      if (is.character(table) && length(x) > 1) {
-        site$impossible <- union(site$impossible, impossible_comparison(x, table, categories))
+      if (length(x) > 1) {
+        site$impossible <- union(site$impossible, impossible_comparison(x, table, site$data))
+      } else if (is_symmetric && length(table) > 1) {
+        site$impossible <- union(site$impossible, impossible_comparison(table, x, site$data))
       }
       compare(x, table)
     }
   }
-  operators <- sapply(c("==", "!=", "%in%"), function(name) watched(get(name, baseenv())), simplify = FALSE)
+  operators <- sapply(c("==", "!=", "%in%"), function(name) watched(get(name, baseenv()), name != "%in%"), simplify = FALSE)
   attach(operators, name = "demofl:comparisons", warn.conflicts = FALSE)
 }
 
 # Completes "The function ...", or is NULL if the comparison can hold.
-impossible_comparison <- function(cells, texts, categories) {
-  texts <- texts[!is.na(texts)]
+impossible_comparison <- function(cells, values, data) {
+  if (!is.character(values) && !(is.numeric(values) && is.factor(cells))) {
+    return(NULL)
+  }
+  texts <- as.character(values[!is.na(values)])
   if (is.logical(cells) && !all(is.na(cells))) {
-    possible <- c("TRUE", "FALSE")
+    is_possible <- texts %in% c("TRUE", "FALSE")
     advice <- "A yes-or-no column is logical, so use it as it is."
-  } else if (is.factor(cells) && any(vapply(categories, identical, NA, levels(cells)))) {
-    possible <- levels(cells)
-    advice <- paste0("Its levels are: ", toString(utils::head(possible, 10)), ".")
+  } else if (is.factor(cells) && any(vapply(lapply(data, levels), identical, NA, levels(cells)))) {
+    is_possible <- texts %in% levels(cells)
+    advice <- paste0("Its levels are: ", toString(utils::head(levels(cells), 10)), ".")
+  } else if (is.numeric(cells) && any(vapply(data, identical, NA, cells))) {
+    is_possible <- !is.na(suppressWarnings(as.numeric(texts)))
+    advice <- "It has numbers, so compare it with a number."
   } else {
     return(NULL)
   }
-  if (length(texts) > 0 && !any(texts %in% possible)) {
+  if (length(texts) > 0 && !any(is_possible)) {
     paste0("compares a column with '", texts[1], "', which no row can have. ", advice)
   }
 }

@@ -28,8 +28,9 @@ arg_unchecked()
 }
 \details{
 \code{arg_formula} takes one formula as text, which can call only functions such as \code{log}, \code{I} and \code{factor}. The function
-gets the node's own rendering of it. \code{arg_column} and \code{arg_category} take plain names of the schema, which have up to 64 ASCII
-letters, digits and underscores. \code{arg_unchecked} takes anything, and the owners are told that a text in it could be code.
+gets the node's own rendering of it. \code{arg_column} takes plain names of columns, and any name that the sites' own tables have.
+\code{arg_category} takes plain names of categories. A plain name has up to 64 letters, digits, dots and underscores.
+\code{arg_unchecked} takes anything, and the owners are told that a text in it could be code.
 }
 \value{A declaration.}
 \examples{

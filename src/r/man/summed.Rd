@@ -20,7 +20,7 @@ site_seed(seed)
 \item{fun}{A function. Its first parameter gets the site's table as a data frame, or a path if the job has no schema. For a data
   service, it gets a list with \code{host}, \code{port}, \code{database}, \code{user}, \code{password} and \code{ca_file}.}
 \item{by_site}{The names of the entries that are meant to be one term for each site, as in a model that is stratified by site, or
-\code{TRUE} for all. The other entries are checked to be sums over persons.}
+\code{TRUE} for all. A call is refused if another entry is no sum over persons.}
 \item{arguments}{A list with a \link[=arg_formula]{declaration} for each parameter that takes texts, or only some numbers.}
 \item{seed}{An integer, usually an argument of the call.}
 \item{max_rows}{The most rows that one site may return from one call.}

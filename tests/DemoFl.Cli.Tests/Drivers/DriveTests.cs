@@ -31,8 +31,12 @@ public sealed class DriveTests : FolderTests
             return 1e-45
 
         @demofl.summed
-        def slips(table):
-            return {"deaths": (table["died"] == "yes").sum(), "arms": table["arm"].value_counts().values}
+        def deaths(table):
+            return (table["died"] == "yes").sum()
+
+        @demofl.summed
+        def arms(table):
+            return table["arm"].value_counts().values
 
         @demofl.released(max_rows=1)
         def first(table, add):
@@ -99,12 +103,12 @@ public sealed class DriveTests : FolderTests
 
         await driver.CallAsync("tiny");
         Assert.Contains(driver.Messages.All, line => line.Contains("total-imprecise", StringComparison.Ordinal));
-        await driver.CallAsync("slips");
-        Assert.Matches("(?s)never-equal.*order-by-site", string.Join('\n', driver.Messages.All));
+        Assert.EndsWith("""[{"site":"","kind":"never-equal"}]}""", await driver.CallAsync("deaths"), StringComparison.Ordinal);
+        Assert.EndsWith("""[{"site":"","kind":"order-by-site"}]}""", await driver.CallAsync("arms"), StringComparison.Ordinal);
         driver.Send("""{"op":"close"}""");
         Assert.Equal("""{"event":"closed"}""", await driver.NextAsync());
         Assert.Equal(ExitCode.Success, (await driver.EndAsync()).ExitCode);
-        Assert.StartsWith("The rehearsal needed max-calls 5 and max-numbers 10.", driver.Messages.All[^1], StringComparison.Ordinal);
+        Assert.StartsWith("The rehearsal needed max-calls 4 and max-numbers 7.", driver.Messages.All[^1], StringComparison.Ordinal);
 
         static MapValue Adding(double number) => new() { ["add"] = ArrayValue.Of(number) };
     }

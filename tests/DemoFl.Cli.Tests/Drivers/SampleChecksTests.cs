@@ -18,7 +18,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
     private Func<SampleRun, double[]> _function = _ => [];
     private TableValue _sample = null!;
     private ArrayValue? _labels;
-    private TimeSpan _effort;
+    private TimeSpan _elapsed;
     private int _trials;
 
     private static Dictionary<string, (string Code, Func<TableValue, double[]> Function)> Cases =>
@@ -30,6 +30,13 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["single precision"] = ("", table => [Known(table, "age").Aggregate(0f, (sum, age) => sum + (float)age)]),
             ["random draws"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 0.3)]),
             ["sizes of folds"] = ("", table => [.. Counts([.. Known(table, "age").Select((_, row) => row % 7.0)])]),
+            ["bootstrap of a sum"] = ("", table => [Resampled(Known(table, "age")).Sum()]),
+            ["rare random events"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
+            ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 5.0)]),
+            ["bootstrap of a mean"] = ("not-a-sum", table => [Resampled(Known(table, "age")).Average()]),
+            ["degrees of freedom"] = ("not-a-sum", table => [Known(table, "age").Length - 1]),
+            ["maximum of few values"] = ("not-a-sum", table => [Known(table, "stage").Max()]),
+            ["maximum of a flag"] = ("not-a-sum", table => [Known(table, "stage").Max(stage => stage > 0 ? 1 : 0)]),
             ["mean"] = ("not-a-sum", table => [Known(table, "age").Average()]),
             ["minimum of zero"] = ("not-a-sum", table => [Known(table, "visits").Min()]),
             ["distinct values"] = ("not-a-sum", table => [Known(table, "stage").Distinct().Count()]),
@@ -44,25 +51,27 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Run_SummedFunction_WarnsExactlyOfASlip(string name)
+    public async Task Run_SummedFunction_IsRefusedExactlyForASlip(string name)
     {
-        var (code, function) = Cases[name];
+        var (kind, function) = Cases[name];
+        var checks = Start();
 
-        await CallAsync(Start(), run => function(run.Table ?? _sample));
+        for (int repeat = 0; repeat < 3; repeat++)
+        {
+            Assert.Equal(kind, await CallAsync(checks, run => function(run.Table ?? _sample)));
+        }
 
-        Assert.Equal(code, string.Join(' ', _found.Select(found => found.Code)));
+        Assert.Empty(_found);
     }
 
     [Theory]
     [InlineData(1, 0, "")]
     [InlineData(0, 1, "basis-by-site")]
-    public async Task Run_TermBesideAHugeSum_WarnsOnlyIfItIsNormalised(double ofRow, double ofSite, string code)
+    public async Task Run_TermBesideAHugeSum_IsRefusedOnlyIfItIsNormalised(double ofRow, double ofSite, string kind)
     {
         _labels = ArrayValue.Vector((string[])["poly(age, 1)", "income^2"]);
 
-        await CallAsync(Start(), run => Cells((run.Table ?? _sample).Rows));
-
-        Assert.Equal(code, string.Join(' ', _found.Select(found => found.Code)));
+        Assert.Equal(kind, await CallAsync(Start(), run => Cells((run.Table ?? _sample).Rows)));
 
         double[] Cells(int rows) => [(ofRow * rows) + ofSite, 1e12 * rows];
     }
@@ -70,9 +79,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
     [Fact]
     public async Task Run_ColumnThatTheCohortRequires_IsNeverMissing()
     {
-        await CallAsync(Start("complete=age"), run => Cases["own fill value"].Function(run.Table ?? _sample));
-
-        Assert.Empty(_found);
+        Assert.Empty(await CallAsync(Start("complete=age"), run => Cases["own fill value"].Function(run.Table ?? _sample)));
     }
 
     [Fact]
@@ -80,19 +87,17 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
     {
         var checks = Start(schema: """{"fields": [{"name": "age", "type": "number"}]}""");
 
-        await CallAsync(checks, run => [All(run.Table ?? _sample, "age").Where((age, row) => row % 5 == 0 && age > 0).Sum()]);
-
-        Assert.Empty(_found);
+        Assert.Empty(await CallAsync(checks, run => [All(run.Table ?? _sample, "age").Where((age, row) => row % 5 == 0 && age > 0).Sum()]));
     }
 
     [Fact]
-    public async Task Run_ThirdCall_MakesNoTrial()
+    public async Task Run_ThirdStepOfAFit_MakesNoTrial()
     {
         var checks = Start();
         List<int> trials = [];
-        for (int call = 0; call < 3; call++)
+        foreach (double beta in (double[])[0.5, 0.6, 0.7])
         {
-            await CallAsync(checks, _ => [1]);
+            await CallAsync(checks, run => [(run.Table ?? _sample).Rows], ArrayValue.Of(beta));
             trials.Add(_trials);
         }
 
@@ -100,24 +105,43 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
     }
 
     [Theory]
-    [InlineData(0.25, 3)]
-    [InlineData(2, 0)]
-    public async Task Run_SlowFunction_AddsLessThanASecondAndSaysSo(double seconds, int trials)
+    [InlineData("text")]
+    [InlineData("small integer")]
+    [InlineData("other number")]
+    public async Task Run_SlipThatOnlyALaterArgumentChooses_IsRefused(string argument)
     {
-        _effort = TimeSpan.FromSeconds(seconds);
+        CallValue[] values = argument switch
+        {
+            "text" => [new TextValue("sum"), new TextValue("count"), new TextValue("mean")],
+            "small integer" => [ArrayValue.Of(1L), ArrayValue.Of(2L), ArrayValue.Of(3L)],
+            _ => [ArrayValue.Of(0.5), ArrayValue.Of(0.5), ArrayValue.Of(0.6)],
+        };
+        var checks = Start();
 
-        await CallAsync(Start(), _ => [1]);
-
-        Assert.Equal(trials, _trials);
-        Assert.False(Assert.Single(_found, found => found.Code == "checks-incomplete").IsWarning);
+        Assert.Empty(await CallAsync(checks, run => Cases["sum"].Function(run.Table ?? _sample), values[0]));
+        Assert.Empty(await CallAsync(checks, run => Cases["sum"].Function(run.Table ?? _sample), values[1]));
+        Assert.Equal("not-a-sum", await CallAsync(checks, run => Cases["mean"].Function(run.Table ?? _sample), values[2]));
     }
 
-    [Theory]
-    [InlineData(10, 1, 1)]
-    [InlineData(2, 0.1, 0.5)]
-    [InlineData(1, 4, 1)]
-    public void EffortOf_BusyMachineWaitingOrThreads_IsTheTimeOnAnIdleOne(double elapsed, double cpu, double expected) =>
-        Assert.Equal(expected, SampleResult.EffortOf(TimeSpan.FromSeconds(elapsed), TimeSpan.FromSeconds(cpu)).TotalSeconds, 6);
+    [Fact]
+    public async Task Run_SlowFunction_IsCheckedOnceAndStaysRefused()
+    {
+        _elapsed = TimeSpan.FromMinutes(5);
+        var checks = Start();
+
+        Assert.Equal("not-a-sum", await CallAsync(checks, run => Cases["mean"].Function(run.Table ?? _sample)));
+        int trials = _trials;
+        Assert.Equal("not-a-sum", await CallAsync(checks, run => Cases["mean"].Function(run.Table ?? _sample)));
+        Assert.Equal(trials, _trials);
+    }
+
+    [Fact]
+    public async Task Run_FunctionThatFailsOnEveryPart_SaysThatItIsNotChecked()
+    {
+        await CallAsync(Start(), run => run.Table is null ? [1] : throw new CallFaultException(CallFault.Exception, "too few rows"));
+
+        Assert.Equal("checks-incomplete", Assert.Single(_found).Code);
+    }
 
     [Fact]
     public async Task Start_DrawnNumberThatLooksLikeAnIdentifier_WarnsOfNothing()
@@ -135,7 +159,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
         _trials += run.IsTrial ? 1 : 0;
         double[] cells = _function(run);
         var result = new MapValue { ["x"] = new ArrayValue(cells, [cells.Length], [_labels]) };
-        return Task.FromResult(new SampleResult(result, _effort));
+        return Task.FromResult(new SampleResult(result, _elapsed));
     }
 
     private static double[] All(TableValue table, string name) => table.Columns.Single(column => column.Name == name).Numbers;
@@ -143,6 +167,8 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
     private static double[] Known(TableValue table, string name) => [.. All(table, name).Where(double.IsFinite).DefaultIfEmpty()];
 
     private static IEnumerable<double> Counts(double[] values) => values.CountBy(value => value).Select(count => (double)count.Value);
+
+    private static double[] Resampled(double[] values) => Random.Shared.GetItems(values, values.Length);
 
     private static double Squares(double[] values) => values.Sum(value => value * value) - (Math.Pow(values.Sum(), 2) / values.Length);
 
@@ -157,13 +183,15 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
         return new SampleChecks(this, SampleSplit.Of(table, request)) { HasFreshTrials = true };
     }
 
-    private async Task CallAsync(SampleChecks checks, Func<SampleRun, double[]> function)
+    /// <summary>The kind of the refusal; empty if there is none.</summary>
+    private async Task<string> CallAsync(SampleChecks checks, Func<SampleRun, double[]> function, CallValue? argument = null)
     {
         DiagnosticSink.Current = new DiagnosticSink(_found.Add);
         _function = function;
-        var run = new SampleRun("f", IsReleased: false, new MapValue());
+        var run = new SampleRun("f", IsReleased: false, new MapValue { ["argument"] = argument });
         var result = await ((ISampleSite)this).RunAsync(run, CancellationToken.None);
         var facts = new CallFacts(new MarkedFunction("f", IsReleased: false, MaxRows: 0), FollowsOthers: true, HasSiteArguments: false);
-        await checks.RunAsync(run, result, facts, CancellationToken.None);
+        var failure = await Record.ExceptionAsync(() => checks.RunAsync(run, result, facts, CancellationToken.None));
+        return failure is null ? "" : Assert.IsType<SampleFailedException>(failure).Fault.Code;
     }
 }

@@ -27,10 +27,21 @@ public sealed class SiteVersionsTests : FolderTests
             ["south"] = SiteVersions.Parse("Python 3.12.4,pandas 2.3.3"),
         };
 
-        var warning = Assert.Single(VersionCheck.WarningsFor(sites));
+        var warning = Assert.Single(VersionCheck.WarningsFor(sites, SiteVersions.None));
 
         Assert.Equal("versions-differ", warning.Code);
         Assert.Contains("of pandas: 3.0.1 at east, north; 2.3.3 at south.", warning.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void WarningsFor_AnalystWithAnotherMajorVersionThanAllSites_SaysSo()
+    {
+        var alike = SiteVersions.Parse("Python 3.12.4,pandas 3.0.1");
+        var sites = new Dictionary<string, SiteVersions> { ["east"] = alike, ["north"] = alike };
+
+        var warning = Assert.Single(VersionCheck.WarningsFor(sites, SiteVersions.Parse("Python 3.9.1,pandas 2.3.3,renal 1.4")));
+
+        Assert.Contains("of pandas: 3.0.1 at east, north; 2.3.3 at your machine.", warning.Text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -26,12 +26,12 @@ public sealed class EvaluationRowsTests : FolderTests
     }
 
     [Fact]
-    public async Task Evaluate_Trees_ReportsAnIgnoredSplitAndInvalidValues()
+    public async Task Evaluate_Trees_ReportsAnIgnoredSplitAndRowsWithoutTarget()
     {
-        string table = Folder.Write("new.csv", "id,<dose>,ward,sick\np,80,B,yes\nq,2,nowhere,no\nr,3,B,\n");
+        string table = Folder.Write("new.csv", "id,<dose>,ward,sick\np,80,B,yes\nq,2,,no\nr,3,B,\n");
         var (output, error) = await RunAsync("evaluate", Grove.Write(Folder), table, "--split", "test", "--json");
         Assert.Equal(["no", "yes"], JsonNode.Parse(output)!["classes"]!.AsArray().Select(c => (string)c!["name"]!));
-        Assert.All(["--split does not apply", "1 of 3 rows", "nowhere"], text => Assert.Contains(text, error, StringComparison.Ordinal));
+        Assert.All(["--split does not apply", "1 of 3 rows"], text => Assert.Contains(text, error, StringComparison.Ordinal));
     }
 
     [Fact]

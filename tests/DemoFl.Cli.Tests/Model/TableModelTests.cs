@@ -15,7 +15,7 @@ public sealed class TableModelTests : FolderTests
     {
         var error = Assert.Throws<InvalidDataException>(() => TableModel.Open(Bad.Checkpoint(Folder)));
         ErrorTable.AssertSays(
-            "{file} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict` matches its columns by position.",
+            "{file} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict --by-position` matches its columns by position.",
             2,
             error.Message
         );
@@ -25,12 +25,12 @@ public sealed class TableModelTests : FolderTests
     [Fact]
     public async Task Predict_NewRowsKeptInAnotherWay_AnswersEachWithItsProbabilities()
     {
-        string table = Folder.Write("new.csv", "Ward;note;DOSE;id\nb;x;2,5;=cmd()\n=a1;y;;p2\nnowhere;z;-1;p3\n");
+        string table = Folder.Write("new.csv", "Ward;note;DOSE;id\nb;x;2,5;=cmd()\n=a1;y;;p2\n;z;-1;p3\n");
         string path = Save(TaskOf(Schema));
         var facts = await ModelCommand.Create().FactsAsync("predict", path, "--data", $"csv:{table}", "--all", "--out", Folder["p.csv"]);
         Assert.Equal((3, true), (facts.Number("count"), facts["correct"] is null));
 
-        // The second class's logit is the dose, plus 1 in ward B. A missing dose is imputed as 0.5; an unknown ward is all zeros.
+        // The second class's logit is the dose, plus 1 in ward B. A missing dose is imputed as 0.5; a missing ward is all zeros.
         string[] lines = await File.ReadAllLinesAsync(Folder["p.csv"]);
         Assert.Equal("index,label,predicted,row,id,class,probability no,\"probability yes, much\"", lines[0]);
         Assert.Equal(

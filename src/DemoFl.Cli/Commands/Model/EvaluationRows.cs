@@ -48,6 +48,7 @@ internal static class EvaluationRows
         rows.TrackPersons(isWhole ? PersonChoice.EachRow : Datasets.PersonFor(spec, model.Task));
         TableAnswer[] read = [.. model.Answer(rows, cancellation)],
             labelled = [.. read.Where(answer => !double.IsNaN(answer.Target))];
+        UnusableCells.RequireNone(rows);
         if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
         {
             throw new InvalidDataException($"{spec}: no row passes the filter '{filter.Text}'. Check the filter and the table.");

@@ -27,6 +27,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 continue;
             }
 
+            UnusableCells.RequireNone(rows);
             var facts = new JsonObject
             {
                 ["index"] = index,
@@ -135,6 +136,8 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             double predictor = _model.PredictorAt(row);
             yield return [_model.Response(predictor), predictor, double.IsNaN(predictor) ? double.NaN : _model.ErrorAt(row)];
         }
+
+        UnusableCells.RequireNone(rows);
     }
 
     private void Warn(JsonObject facts, SchemaRows rows, int undefined, List<int> outside)

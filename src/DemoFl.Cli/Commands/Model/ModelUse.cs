@@ -23,13 +23,18 @@ internal sealed class ModelUse
 
     private readonly Option<string?> _model = new("--model")
     {
-        Description = "Architecture: softmax, mlp:UNITS[,UNITS] or cnn. Default: from the checkpoint's metadata.",
+        Description = "Architecture: softmax, mlp:UNITS[,UNITS] or cnn. Default: from the checkpoint's metadata, which a model that stores its columns always uses.",
     };
 
     private readonly Option<string> _split = new("--split")
     {
         Description = "Use only this split. Default: every row of a table's path, or the test split of an image dataset.",
         DefaultValueFactory = _ => TestPart,
+    };
+
+    private readonly Option<bool> _byPosition = new("--by-position")
+    {
+        Description = "For a model that does not store its columns' names: confirm that the table's columns have the order of training.",
     };
 
     private (ParseResult Parsed, Checkpoint Checkpoint)? _last;
@@ -42,7 +47,7 @@ internal sealed class ModelUse
     public void AddTo(Command command)
     {
         command.Add(_file);
-        foreach (var option in (Option[])[_data, _model, _split]) command.Add(option);
+        foreach (var option in (Option[])[_data, _model, _split, _byPosition]) command.Add(option);
     }
 
     /// <summary>A part of the set, to judge the checkpoint by.</summary>
@@ -72,11 +77,11 @@ internal sealed class ModelUse
         var spec = SpecOf(parsed, checkpoint);
         data = AsTheModelWants(data, spec, dataSpec);
         var model = ModelFor(checkpoint, spec, data);
-        if (data.Names is not null) warnings.Add(PositionsWarning(data, spec));
+        if (data.Names is not null) RequireStatedInputs(parsed, data, spec);
         if (data.Names?.Classes is { } classes && classes.Count < model.Classes)
-            warnings.Add(ModelCodes.TableLacksClasses.Of(
-                $"the table has {classes.Count} of the model's {model.Classes} classes, so they may be numbered wrongly. "
-                + "Append ,classes=NAME/NAME/... with all of them."));
+            throw new CliException(
+                $"The table has {classes.Count} of the model's {model.Classes} classes, and the model does not store their names, so they "
+                + "cannot be numbered. Append ,classes=NAME/NAME/... with all of them to the table's path.");
         return (checkpoint, model, data);
     }
 
@@ -131,9 +136,10 @@ internal sealed class ModelUse
             return (checkpoint, model, new Questions(part, $"the {parsed.GetValue(_split)} split of {dataSpec}", null));
         }
 
-        DiagnosticSink.Report(PositionsWarning(rows.Examples, spec));
         var examples = AsTheModelWants(rows.Examples, spec, dataSpec);
-        return (checkpoint, ModelFor(checkpoint, spec, examples), new Questions(examples, $"the rows of {dataSpec}", rows));
+        var fitting = ModelFor(checkpoint, spec, examples);
+        RequireStatedInputs(parsed, examples, spec);
+        return (checkpoint, fitting, new Questions(examples, $"the rows of {dataSpec}", rows));
     }
 
     /// <summary>The predictions of a fitted formula; null for any other model.</summary>
@@ -159,10 +165,24 @@ internal sealed class ModelUse
         return (parsed.GetRequiredValue(_file), parsed.GetRequiredValue(_data));
     }
 
-    private static Diagnostic PositionsWarning(Dataset data, string spec) =>
-        ModelCodes.ColumnsByPosition.Of(
-            $"The model does not say which columns it was trained on: they are taken in the order of the file, {TextTable.Printable(string.Join(", ", data.Names!.Features.Take(ColumnsShown)))}"
-            + $"{(data.Names.Features.Count > ColumnsShown ? ", ..." : "")}{(Models.IsStandardized(spec) || data.Unscaled == data ? "" : ", and scaled by the file's own mean and standard deviation")}.");
+    /// <summary>Only the user knows the order and the scaling of the columns on which a model without their names was trained.</summary>
+    private void RequireStatedInputs(ParseResult parsed, Dataset data, string spec)
+    {
+        if (!parsed.GetValue(_byPosition))
+        {
+            var names = data.Names!.Features;
+            string shown = TextTable.Printable(string.Join(", ", names.Take(ColumnsShown))) + (names.Count > ColumnsShown ? ", ..." : "");
+            throw new CliException(
+                $"The model does not store its columns' names, so they cannot be matched with the table's: {shown}. Use the run's own "
+                + "model file, or put the columns into the order of training and add --by-position.");
+        }
+
+        bool isScaledUnasked = data.Unscaled is not null && data.Unscaled != data;
+        if (isScaledUnasked && !Models.IsStandardized(spec))
+            throw new CliException(
+                "The model does not store the scaling of its columns. Scale them as in training and append ,scale=none to the table's "
+                + "path. If this is the table of the training, append ,scale=standard.");
+    }
 
     private Checkpoint LoadOnce(ParseResult parsed)
     {
@@ -171,8 +191,13 @@ internal sealed class ModelUse
     }
 
     /// <summary>The model with what it knows of its columns, if it does and is asked about a table.</summary>
-    private TableModel? TableOf(ParseResult parsed, Checkpoint checkpoint) =>
-        parsed.GetValue(_model) is null && Datasets.IsTable(parsed.GetRequiredValue(_data)) ? TableModel.Of(checkpoint.Layout, checkpoint.Values, checkpoint.Metadata) : null;
+    private TableModel? TableOf(ParseResult parsed, Checkpoint checkpoint)
+    {
+        if (!Datasets.IsTable(parsed.GetRequiredValue(_data))) return null;
+        var metadata = checkpoint.Metadata.ToDictionary();
+        if (parsed.GetValue(_model) is { } spec) metadata.TryAdd(Checkpoint.ModelKey, spec);
+        return TableModel.Of(checkpoint.Layout, checkpoint.Values, metadata);
+    }
 
     private string SpecOf(ParseResult parsed, Checkpoint checkpoint) =>
         parsed.GetValue(_model) ?? checkpoint.Metadata.GetValueOrDefault(Checkpoint.ModelKey)

@@ -27,6 +27,7 @@ internal static class TablePredictions
             {
                 if (count++ == index)
                 {
+                    UnusableCells.RequireNoneInInputs(rows);
                     WriteOne(parsed, json, rows, model.Task, index, answer, of);
                     return true;
                 }

@@ -5,36 +5,49 @@ namespace DemoFl.Hosting.Drivers;
 
 /// <summary>
 /// Checks that a summed function's result on some persons equals the sum of its results on two parts of them. Only then is the total over
-/// the sites the result on the pooled rows. Constants, random draws and the entries that are declared to be by site are exempt.
+/// the sites the result on the pooled rows. Constants and the entries that are declared to be by site are exempt. An entry with
+/// random draws never adds up, and fails only if it behaves like a mean.
 /// </summary>
 internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark)
 {
     /// <summary>The most cells among which another order is looked for.</summary>
     private const int MaxReordered = 100;
 
-    private readonly HashSet<string> _reported = [];
+    /// <summary>Counts of random draws may come out the same in a repeat of the three trials, but hardly in so many.</summary>
+    private const int SteadyRepeats = 3;
 
+    /// <summary>A random sum may look like a mean in a few repeats, but hardly in so many.</summary>
+    private const int RandomRepeats = 12;
+
+    /// <exception cref="SampleFailedException">An entry is no sum.</exception>
     /// <inheritdoc cref="Trials.RunAsync" path="/exception"/>
     public async Task RunAsync(SplitResults results)
     {
-        var names = results.Whole.Entries.Names.Where(name => !mark.IsBySite(name)).Except(_reported);
+        var names = results.Whole.Entries.Names.Where(name => !mark.IsBySite(name));
         var unequal = await WithoutConstantsAsync(names.ToDictionary(name => name, UnequalCellsOf), results);
-        string[] suspects = [.. unequal.Keys.Where(name => unequal[name] is not [])];
-
-        var whole = results.Whole;
-        string[] slips = await trials.SteadyAsync(suspects, whole.Entries, number => whole.Run with { Site = $"{number}", Salt = number });
+        string[] slips = await ConfirmAsync(unequal, results);
         if (slips is not [])
         {
             SplitCell[] cells = [.. slips.SelectMany(name => unequal[name])];
-            DiagnosticSink.Report(WarningFor(slips, cells, results.Split));
-            _reported.UnionWith(slips);
+            throw RefusalOf(slips, cells, results.Split);
         }
 
         SplitCell[] UnequalCellsOf(string name)
         {
             SplitCell[] cells = [.. results.CellsOf(name).Where(cell => !cell.AddsUp || IsNormalised(cell))];
-            return AreSizesOfFolds(cells) ? [] : cells;
+            bool areRounded = results.Split.HasBlanks && Array.TrueForAll(cells, IsRoundedShare);
+            return areRounded || AreSizesOfFolds(cells) ? [] : cells;
         }
+    }
+
+    /// <summary>
+    /// A share of the complete rows, such as the size of a held-out part, is rounded at each site. A count that is always off by one, such
+    /// as n - 1, fails on the split without blanks.
+    /// </summary>
+    private static bool IsRoundedShare(SplitCell cell)
+    {
+        bool isCount = double.IsInteger(cell.Whole) && cell.Whole > Math.Max(cell.First, cell.Second) + 1;
+        return isCount && Math.Abs(cell.Whole - cell.First - cell.Second) == 1;
     }
 
     /// <summary>Equal folds of each site's rows have the sizes of the whole's folds, but for the rows that are left over.</summary>
@@ -87,51 +100,95 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
     [GeneratedRegex(@"(?<![\w.])(scale|poly|ns|bs|cut|center|standardize|cr|cc)\(")]
     private static partial Regex Basis();
 
-    /// <summary>A maximum or a count of distinct values can be the same in both parts, but unlike a constant not for one person.</summary>
-    private async Task<Dictionary<string, SplitCell[]>> WithoutConstantsAsync(Dictionary<string, SplitCell[]> unequal, SplitResults results)
+    /// <summary>A maximum or a count of distinct values can be the same in both parts, but unlike a constant not for each person.</summary>
+    private static bool IsConstant(SplitCell cell, ResultEntry[] ofPersons)
     {
-        bool needsOnePerson = unequal.Values.Any(cells => cells.Any(cell => cell.IsSameInParts && !CountsSites(cell)));
-        var alone = needsOnePerson ? await trials.RunAsync(results.Whole.Run with { Table = results.Split.OnePerson }) : null;
-        return unequal.ToDictionary(entry => entry.Key, entry => Array.FindAll(entry.Value, cell => !IsConstant(entry.Key, cell)));
+        if (!cell.IsSameInParts || IsNormalised(cell))
+        {
+            return false;
+        }
+
+        double[] values = [.. ofPersons.Select(entry => entry.Cells[cell.Index]).Where(double.IsFinite)];
 
         // It may count only the sites that have enough rows.
-        static bool CountsSites(SplitCell cell) => cell.Is(1);
+        bool countsSites = cell.Is(1) && Array.TrueForAll(values, value => value == 0);
+        return countsSites || Array.TrueForAll(values, cell.Is);
+    }
 
-        bool IsConstant(string name, SplitCell cell)
+    private async Task<Dictionary<string, SplitCell[]>> WithoutConstantsAsync(Dictionary<string, SplitCell[]> unequal, SplitResults results)
+    {
+        if (!unequal.Values.Any(cells => cells.Any(cell => cell.IsSameInParts)))
         {
-            if (!cell.IsSameInParts || IsNormalised(cell))
-            {
-                return false;
-            }
+            return unequal;
+        }
 
-            if (CountsSites(cell) || alone?.Entries[name] is not { } entry || !entry.HasLayoutOf(cell.Entry))
-            {
-                return true;
-            }
+        List<Trial?> alone = [];
+        foreach (var person in results.Split.SinglePersons)
+        {
+            alone.Add(await trials.RunAsync(results.Whole.Run with { Table = person }));
+        }
 
-            double value = entry.Cells[cell.Index];
-            return !double.IsFinite(value) || cell.Is(value);
+        return unequal.ToDictionary(entry => entry.Key, entry => VaryingCells(entry.Key, entry.Value));
+
+        SplitCell[] VaryingCells(string name, SplitCell[] cells)
+        {
+            var entries = alone.Select(trial => trial?.Entries[name]).OfType<ResultEntry>();
+            ResultEntry[] ofPersons = [.. entries.Where(results.Whole.Entries[name]!.HasLayoutOf)];
+            return Array.FindAll(cells, cell => !IsConstant(cell, ofPersons));
         }
     }
 
-    private Diagnostic WarningFor(string[] names, SplitCell[] cells, SampleSplit split)
+    /// <summary>The entries that other sites' names and seeds leave as they are, or else those with a cell that stays like a mean.</summary>
+    private async Task<string[]> ConfirmAsync(Dictionary<string, SplitCell[]> unequal, SplitResults results)
+    {
+        string[] steady = [.. unequal.Keys.Where(name => unequal[name] is not [])];
+        var means = steady.ToDictionary(name => name, name => MeansAmong(unequal[name]));
+        for (int repeat = 1; repeat <= RandomRepeats; repeat++)
+        {
+            if (steady is [] && means.Values.All(cells => cells.Count == 0))
+            {
+                return [];
+            }
+
+            if (await SplitResults.OfAsync(results.Split, trials, salt: repeat) is not { } again)
+            {
+                return [];
+            }
+
+            steady = [.. steady.Except(results.DifferingFrom(again))];
+            if (repeat == SteadyRepeats && steady is not [])
+            {
+                return steady;
+            }
+
+            foreach (var (name, cells) in means)
+            {
+                cells.IntersectWith(MeansAmong(again.CellsOf(name)));
+            }
+        }
+
+        return [.. means.Keys.Where(name => means[name].Count > 0)];
+
+        static HashSet<int> MeansAmong(IEnumerable<SplitCell> cells) => [.. cells.Where(cell => cell.IsLikeMean).Select(cell => cell.Index)];
+    }
+
+    private SampleFailedException RefusalOf(string[] names, SplitCell[] cells, SampleSplit split)
     {
         string entries = ResultEntries.Describe(trials.Function, names);
         if (Array.TrueForAll(cells, cell => BasisOf(cell) is not null))
         {
             string term = TextTable.Printable(BasisOf(cells[0])!);
-            return FunctionCodes.BasisBySite.Of(
-                $"{trials.Function}: {term}",
+            return Mistake.Refusal(
+                Mistake.BasisBySite,
                 $"The term {term} depends on each site's own rows, so the sites add unlike columns into {entries}. State its centre, "
                     + "scale, knots or breaks, or give poly raw = TRUE."
             );
         }
 
-        string subject = $"{trials.Function}: {TextTable.Printable(string.Join(", ", names))}";
         if (AreReordered(cells))
         {
-            return FunctionCodes.OrderBySite.Of(
-                subject,
+            return Mistake.Refusal(
+                Mistake.OrderBySite,
                 $"The order of {entries} depends on the rows, so the sites add unlike cells. Return the numbers with their labels, or "
                     + "put them into a fixed order, as sort_index() and reindex() do in pandas."
             );
@@ -139,12 +196,13 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
 
         var example = cells[0];
         string rows = split.HasBlanks ? "sample rows with some missing values" : "sample rows";
-        return FunctionCodes.NotASum.Of(
-            subject,
+        string ifComplete = split.HasBlanks ? " If its columns have no missing values, name them in the job key complete." : "";
+        return Mistake.Refusal(
+            Mistake.NotASum,
             $"The total of {entries} is not its value on the pooled rows: {rows} give {example.Whole:G5}, but two parts of them give "
                 + $"{example.First:G5} and {example.Second:G5}. Return sums and counts instead of means or extremes, and pass centres, "
                 + "scales, bin edges and fill values as arguments. If one term for each site is meant, as in a stratified model, declare "
-                + "that with by_site in the function's mark, or BySite in C#."
+                + $"that with by_site in the function's mark, or BySite in C#.{ifComplete}"
         );
     }
 }

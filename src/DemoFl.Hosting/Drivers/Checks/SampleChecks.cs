@@ -4,8 +4,9 @@ using DemoFl.JobCode;
 namespace DemoFl.Hosting.Drivers;
 
 /// <summary>
-/// Looks for the mistakes that give a wrong total without an error, by running a function again on the analyst's sample. It does so for a
-/// function's first two calls, since the first often has arguments of zero, which hide mistakes. One call at a time.
+/// Refuses the mistakes that give a wrong total without an error, by running a function again on the analyst's sample. It does so for the
+/// first two distinct calls of each <see cref="CallForm"/>, since the first often has arguments of zero, which hide mistakes. A function
+/// that was refused once is checked in every later call. One call at a time.
 /// </summary>
 /// <param name="site">The functions on the sample.</param>
 /// <param name="splits">None if the functions get no table.</param>
@@ -13,54 +14,72 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
 {
     private const int CheckedCalls = 2;
 
-    private readonly Dictionary<string, CheckedFunction> _functions = [];
+    /// <summary>For each form's digest, the exact digests of its calls that have passed.</summary>
+    private readonly Dictionary<string, HashSet<string>> _passed = [];
 
-    /// <summary>The time of the quickest trial so far, which has at least loaded the code; null before the first.</summary>
-    private TimeSpan? _leastTrial;
+    /// <summary>By the call's exact digest, so that a repeat gets the same refusal at once.</summary>
+    private readonly Dictionary<string, SampleFailedException> _refusals = [];
+    private readonly HashSet<string> _refusedFunctions = [];
+    private readonly HashSet<string> _calledFunctions = [];
+
+    /// <summary>The functions that have been called again and were still free of earlier calls, since the last new function ran.</summary>
+    private readonly HashSet<string> _stateless = [];
+
+    /// <summary>The longest run on the sample so far. A trial lacks the caches that make later runs quick.</summary>
+    private TimeSpan _slowest;
 
     /// <summary>Whether a trial is free of the state that the calls have left.</summary>
     public required bool HasFreshTrials { get; init; }
 
-    /// <summary>Reports the warnings about a call that has run on the sample.</summary>
+    /// <summary>The time that loading the code has taken, which each trial needs again.</summary>
+    public TimeSpan LoadTime { get; init; }
+
+    public bool HasRefused(string function) => _refusedFunctions.Contains(function);
+
+    /// <exception cref="SampleFailedException">The run has made a comparison that no row can meet.</exception>
+    public static void RequirePossibleComparisons(string function, SampleResult result)
+    {
+        if (result.NeverEqual is [var finding, ..])
+        {
+            string text =
+                $"{function} {TextTable.Printable(finding)} If the value is meant although no row can have it, convert the column to text "
+                + "first, with astype(str) in Python or as.character() in R.";
+            throw Mistake.Refusal(Mistake.NeverEqual, text);
+        }
+    }
+
+    /// <summary>Checks a call that has run on the sample.</summary>
     /// <param name="call">That run, with the labels of its result.</param>
     /// <param name="result">Its outcome.</param>
     /// <param name="facts">The rest of what is known about the call.</param>
     /// <param name="cancellation">Cancels the call.</param>
+    /// <exception cref="SampleFailedException">The function has a mistake, or its checks do not end.</exception>
     public async Task RunAsync(SampleRun call, SampleResult result, CallFacts facts, CancellationToken cancellation)
     {
-        var earlier = _functions.GetValueOrDefault(call.Function);
-        if (earlier.Calls == CheckedCalls || result.Effort is not { } effort)
+        if (HasRefused(call.Function) && _refusals.TryGetValue(CallForm.ExactDigestOf(call), out var earlier))
         {
-            return;
+            throw new SampleFailedException(earlier.Fault, earlier.Message);
         }
 
-        // A trial lacks the caches that make a second call quick.
-        TimeSpan[] known = [effort, earlier.Expected, _leastTrial ?? TimeSpan.Zero];
-        var trials = new Trials(site, call, known.Max(), cancellation);
+        _slowest = result.Elapsed > _slowest ? result.Elapsed : _slowest;
         try
         {
-            if (HasFreshTrials && facts.FollowsOthers)
-            {
-                await CheckHistoryAsync(trials, new ResultEntries(result.Value));
-            }
-
-            await CheckSumsAndSeedsAsync(trials, facts);
+            RequirePossibleComparisons(call.Function, result);
+            await RunDueChecksAsync(new Trials(site, call, LoadTime + _slowest, cancellation), result, facts);
         }
-        catch (TrialsEndedException e)
+        catch (SampleFailedException refusal) when (refusal.Fault != CallFault.Timeout)
         {
-            string text = $"The checks of {call.Function} for mistakes that raise no error were not completed, because {e.Message}";
-            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(call.Function, text));
+            _refusedFunctions.Add(call.Function);
+            _refusals[CallForm.ExactDigestOf(call)] = refusal;
+            throw;
         }
-
-        _functions[call.Function] = new CheckedFunction(earlier.Calls + 1, trials.Expected);
-        _leastTrial = new[] { _leastTrial, trials.Quickest }.Min();
     }
 
     private static async Task CheckHistoryAsync(Trials trials, ResultEntries afterCalls)
     {
         var fresh = (await trials.RunAsync(trials.Fresh))?.Entries;
         string[] suspects = fresh?.DifferingFrom(afterCalls, ResultEntry.Loose) ?? [.. afterCalls.Names];
-        string[] names = await trials.SteadyAsync(suspects, fresh, _ => trials.Fresh);
+        string[] names = await trials.SteadyAsync(suspects, fresh);
         if (names is [])
         {
             return;
@@ -70,7 +89,57 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
         string text =
             $"Without the job's earlier calls, {finding}. A site forgets global variables when it restarts or the job is resumed, so pass "
             + "the function all that it needs as arguments, and keep only caches in such variables.";
-        DiagnosticSink.Report(FunctionCodes.DependsOnCalls.Of(trials.Function, text));
+        throw Mistake.Refusal(Mistake.DependsOnCalls, text);
+    }
+
+    private static async Task<bool> SeedsNothingAsync(Trials trials) =>
+        await trials.RunAsync(trials.Fresh with { WatchesSeeds = true }) is not { Seeds: [_, ..] };
+
+    private async Task RunDueChecksAsync(Trials trials, SampleResult result, CallFacts facts)
+    {
+        string function = trials.Function;
+        bool isFirstCall = _calledFunctions.Add(function);
+        if (isFirstCall)
+        {
+            // It may have changed a global variable that the others read.
+            _stateless.Clear();
+        }
+
+        string form = CallForm.DigestOf(trials.Fresh);
+        _passed.TryAdd(form, []);
+        var passed = _passed[form];
+        bool mayBeDue = passed.Count < CheckedCalls || HasRefused(function);
+        bool isDue = mayBeDue && !passed.Contains(CallForm.ExactDigestOf(trials.Fresh));
+
+        // A result may depend on the workspace's files, which a site keeps and a trial lacks.
+        bool hasHistory = HasFreshTrials && facts.FollowsOthers && !site.HasFiles;
+        try
+        {
+            if (hasHistory && (isDue || !_stateless.Contains(function)))
+            {
+                await CheckHistoryAsync(trials, new ResultEntries(result.Value));
+            }
+
+            if (isDue)
+            {
+                await CheckSumsAndSeedsAsync(trials, facts);
+            }
+        }
+        catch (TrialsEndedException e)
+        {
+            string text = $"The checks of {function} for mistakes that raise no error were not completed, because {e.Message}.";
+            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(function, text));
+        }
+
+        if (isDue)
+        {
+            passed.Add(CallForm.ExactDigestOf(trials.Fresh));
+        }
+
+        if (!isFirstCall)
+        {
+            _stateless.Add(function);
+        }
     }
 
     private async Task CheckSumsAndSeedsAsync(Trials trials, CallFacts facts)
@@ -104,14 +173,13 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
             }
         }
 
-        await SeedCheck.RunAsync(trials, tried);
+        if (tried is [] && !hasNoSums)
+        {
+            throw new TrialsEndedException("it fails on parts of the sample");
+        }
+
+        await SeedCheck.RunAsync(trials, facts.Mark, tried);
     }
-
-    private static async Task<bool> SeedsNothingAsync(Trials trials) =>
-        await trials.RunAsync(trials.Fresh with { WatchesSeeds = true }) is not { Seeds: [_, ..] };
-
-    /// <summary>The number of a function's checked calls, and the time that its next trial is expected to take.</summary>
-    private readonly record struct CheckedFunction(int Calls, TimeSpan Expected);
 }
 
 /// <summary>The facts about a call that decide which checks it needs.</summary>

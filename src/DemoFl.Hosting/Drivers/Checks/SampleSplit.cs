@@ -28,7 +28,7 @@ internal sealed class SampleSplit
         First = Take(table, first);
         Second = Take(table, second);
         Whole = Take(table, [.. first, .. second]);
-        OnePerson = Take(table, persons[inFirst]);
+        SinglePersons = [Take(table, persons[0]), Take(table, persons[inFirst]), Take(table, persons[^1])];
     }
 
     public TableValue First { get; }
@@ -38,7 +38,8 @@ internal sealed class SampleSplit
     /// <summary>The rows of both parts.</summary>
     public TableValue Whole { get; }
 
-    public TableValue OnePerson { get; }
+    /// <summary>Persons with low, usual and high values, each alone.</summary>
+    public TableValue[] SinglePersons { get; }
 
     /// <summary>Whether some of the sample's values have been made missing.</summary>
     public bool HasBlanks { get; private init; }

@@ -4,16 +4,22 @@ namespace DemoFl.Hosting.Drivers;
 
 /// <summary>
 /// Looks for a generator that all sites seed alike, so that they draw the same numbers. That is meant if the draws change the result and it
-/// still adds up, as with one random projection for all rows.
+/// still adds up, as with one random projection for all rows. It is refused if it alone makes a summed entry differ from its value on the
+/// pooled rows. Anything else is only a suspicion, since a seed may also just make a site's own fit repeatable.
 /// </summary>
 internal static class SeedCheck
 {
+    private const string Remedy =
+        "Use the site's own generator: demofl.rng(seed) in Python, set.seed(site_seed(seed)) in R, or SiteFunctions.CreateRandom(seed) "
+        + "in C#.";
+
     /// <summary>For a function of a table.</summary>
+    /// <exception cref="SampleFailedException">The shared draws change a total.</exception>
     /// <inheritdoc cref="Trials.RunAsync" path="/exception"/>
-    public static async Task RunAsync(Trials trials, IReadOnlyList<SplitResults> splits)
+    public static async Task RunAsync(Trials trials, MarkedFunction mark, IReadOnlyList<SplitResults> splits)
     {
         var seeded = splits.Select(split => new SeededTrial(split.Whole, split.SharedSeeds));
-        await JudgeAsync(trials, seeded, AddsUp);
+        await JudgeAsync(trials, seeded, AddsUp, isSum: name => !mark.IsReleased && !mark.IsBySite(name));
 
         bool AddsUp(string name)
         {
@@ -36,11 +42,11 @@ internal static class SeedCheck
         if (await trials.RunAsync(trials.Fresh with { WatchesSeeds = true }) is { } trial)
         {
             string[] shared = Array.FindAll(trial.Seeds, given.Contains);
-            await JudgeAsync(trials, [new SeededTrial(trial, shared)], addsUp: _ => false);
+            await JudgeAsync(trials, [new SeededTrial(trial, shared)], addsUp: _ => false, isSum: _ => false);
         }
     }
 
-    private static async Task JudgeAsync(Trials trials, IEnumerable<SeededTrial> seeded, Func<string, bool> addsUp)
+    private static async Task JudgeAsync(Trials trials, IEnumerable<SeededTrial> seeded, Func<string, bool> addsUp, Func<string, bool> isSum)
     {
         bool hasEffect = false;
         bool isOwn = false;
@@ -50,6 +56,7 @@ internal static class SeedCheck
             string[] drawn = salted?.Entries.DifferingFrom(trial.Entries, ResultEntry.Tight) ?? [];
             if (!drawn.All(addsUp))
             {
+                await RefuseIfOnlySharedAsync(trials, trial, [.. drawn.Where(name => isSum(name) && !addsUp(name))]);
                 Warn(trials.Function);
                 return;
             }
@@ -65,12 +72,28 @@ internal static class SeedCheck
         }
     }
 
+    /// <summary>An entry that also has draws of the site's own cannot add up, whatever the shared ones do.</summary>
+    private static async Task RefuseIfOnlySharedAsync(Trials trials, Trial trial, string[] sums)
+    {
+        if (sums is [] || await trials.RunAsync(trial.Run with { Site = "another site" }) is not { } elsewhere)
+        {
+            return;
+        }
+
+        string[] names = [.. sums.Except(elsewhere.Entries.DifferingFrom(trial.Entries, ResultEntry.Tight))];
+        if (names is not [])
+        {
+            string entries = ResultEntries.Describe(trials.Function, names);
+            string text = $"Every site has the same seed for {entries}, so the sites' draws are not independent. {Remedy}";
+            throw Mistake.Refusal(Mistake.SameSeed, text);
+        }
+    }
+
     private static void Warn(string function)
     {
         string text =
-            $"{function} gives its random generator the same seed at every site, so the sites' draws are not independent, and a variance "
-            + "that is estimated from them is wrong. Use the site's own generator: demofl.rng(seed) in Python, set.seed(site_seed(seed)) "
-            + "in R, or SiteFunctions.CreateRandom(seed) in C#.";
+            $"{function} gives its random generator the same seed at every site. If the sites must draw independently, as for a bootstrap "
+            + $"or an imputation, its result is wrong. {Remedy}";
         DiagnosticSink.Report(FunctionCodes.SameSeed.Of(function, text));
     }
 

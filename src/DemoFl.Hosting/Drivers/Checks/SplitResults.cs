@@ -10,8 +10,11 @@ internal sealed record SplitResults(SampleSplit Split, Trial Whole, Trial First,
     public string[] SharedSeeds => [.. First.Seeds.Intersect(Second.Seeds)];
 
     /// <summary>Null if the function fails on one of the three tables.</summary>
+    /// <param name="split">The tables.</param>
+    /// <param name="trials">The function.</param>
+    /// <param name="salt">Each number gives other sites' names and seeds.</param>
     /// <inheritdoc cref="Trials.RunAsync" path="/exception"/>
-    public static async Task<SplitResults?> OfAsync(SampleSplit split, Trials trials)
+    public static async Task<SplitResults?> OfAsync(SampleSplit split, Trials trials, int salt = 0)
     {
         if (await trials.RunAsync(RunOn(split.Whole, "whole")) is not { } whole)
         {
@@ -22,8 +25,17 @@ internal sealed record SplitResults(SampleSplit Split, Trial Whole, Trial First,
         var second = await trials.RunAsync(RunOn(split.Second, "second"));
         return first is null || second is null ? null : new SplitResults(split, whole, first, second);
 
-        SampleRun RunOn(TableValue rows, string site) => trials.Fresh with { Table = rows, Site = site, WatchesSeeds = true };
+        SampleRun RunOn(TableValue rows, string site) =>
+            trials.Fresh with { Table = rows, Site = $"{site} {salt}", WatchesSeeds = true, Salt = salt };
     }
+
+    /// <summary>The entries that differ from another run's on any of the three tables.</summary>
+    public string[] DifferingFrom(SplitResults other) =>
+        [
+            .. Whole.Entries.DifferingFrom(other.Whole.Entries, ResultEntry.Tight),
+            .. First.Entries.DifferingFrom(other.First.Entries, ResultEntry.Tight),
+            .. Second.Entries.DifferingFrom(other.Second.Entries, ResultEntry.Tight),
+        ];
 
     /// <summary>
     /// An entry's cells. One that is not finite is left out, and so is an entry whose layout depends on the rows, because either fails the
@@ -64,6 +76,9 @@ internal readonly record struct SplitCell(ResultEntry Entry, int Index, double F
     public bool AddsUp => IsSumOf(First, Second) || Entry.AreClose(Whole - First, Second, ResultEntry.Loose);
 
     public bool IsSameInParts => Is(First) && Is(Second);
+
+    /// <summary>Whether the whole has about half of the parts' sum, as a mean, a variance or a maximum has.</summary>
+    public bool IsLikeMean => !AddsUp && Whole / (First + Second) is > 0.35 and < 0.65;
 
     public bool Is(double value) => Entry.AreClose(Whole, value, ResultEntry.Tight);
 

@@ -3,59 +3,43 @@ using DemoFl.JobCode;
 
 namespace DemoFl.Hosting.Drivers;
 
-/// <summary>Runs one call's function again for the checks, for as long as the time lasts that they may add to the call.</summary>
+/// <summary>Runs one call's function again for the checks, however slow it is.</summary>
 /// <param name="site">The sample.</param>
 /// <param name="call">The call's own run.</param>
-/// <param name="expected">The time that the first trial is expected to take.</param>
+/// <param name="expected">The time that a trial is expected to take at most.</param>
 /// <param name="cancellation">Cancels the call.</param>
 internal sealed class Trials(ISampleSite site, SampleRun call, TimeSpan expected, CancellationToken cancellation)
 {
     /// <summary>A count of random draws often comes out the same twice, but hardly so many times.</summary>
-    private const int Repeats = 6;
+    private const int Repeats = 8;
 
-    /// <summary>It leaves a part of one second for the exchanges with the process.</summary>
-    private static readonly TimeSpan Budget = TimeSpan.FromSeconds(0.8);
-
-    /// <summary>Ends a function that does not return on a trial's rows.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
-
-    private TimeSpan _spent;
+    /// <summary>Ends a function that does not return on a trial's rows. It leaves room for a busy machine.</summary>
+    private readonly TimeSpan _deadline = TimeSpan.FromMinutes(1) + (10 * expected);
 
     public string Function => call.Function;
 
     /// <summary>The call on the whole sample, in a newly loaded copy of the code.</summary>
     public SampleRun Fresh { get; } = call with { IsTrial = true };
 
-    /// <summary>The time of the last trial, which the next is expected to take too.</summary>
-    public TimeSpan Expected { get; private set; } = expected;
-
-    /// <summary>The time of the quickest trial; null before the first.</summary>
-    public TimeSpan? Quickest { get; private set; }
-
-    private bool HasTime => _spent + Expected <= Budget;
-
     /// <summary>The outcome; null if the function fails, as it may on rows for which it was not written.</summary>
     /// <exception cref="TrialsEndedException">No further trial can be made.</exception>
+    /// <exception cref="SampleFailedException">The function does not return.</exception>
     public async Task<Trial?> RunAsync(SampleRun run)
     {
-        if (!HasTime)
-        {
-            throw new TrialsEndedException(TrialsEndedException.TooSlow);
-        }
-
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(Deadline);
+        deadline.CancelAfter(_deadline);
         try
         {
             var result = await site.RunAsync(run, deadline.Token);
-            Expected = result.Effort ?? Expected;
-            Quickest = Quickest < Expected ? Quickest : Expected;
             return new Trial(run, new ResultEntries(result.Value), result.Seeds, result.OwnSeeds);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            Expected = Deadline;
-            throw new TrialsEndedException("it does not return on some of the sample's rows");
+            throw new SampleFailedException(
+                CallFault.Timeout,
+                $"{Function} cannot be checked for mistakes, because it does not return on a part of the sample, which may be a single "
+                    + "person. Make it return or raise an error on few rows. Nothing was sent or charged."
+            );
         }
         catch (CallFaultException e) when (e.Fault == CallFault.Crashed)
         {
@@ -69,22 +53,17 @@ internal sealed class Trials(ISampleSite site, SampleRun call, TimeSpan expected
         {
             return null;
         }
-        finally
-        {
-            _spent += Expected;
-        }
     }
 
-    /// <summary>Those of the suspected entries that every repeat of a trial leaves as they are. The others have random draws.</summary>
+    /// <summary>Those of the suspected entries that every repeat of <see cref="Fresh"/> leaves as they are. Others are random.</summary>
     /// <param name="suspects">The names of entries.</param>
     /// <param name="first">The trial's result; null if it has failed, and then the repeats must fail too.</param>
-    /// <param name="repeat">Makes a repeat from its number, which begins at 1.</param>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
-    public async Task<string[]> SteadyAsync(string[] suspects, ResultEntries? first, Func<int, SampleRun> repeat)
+    public async Task<string[]> SteadyAsync(string[] suspects, ResultEntries? first)
     {
         for (int number = 1; number <= Repeats && suspects is not []; number++)
         {
-            var again = (await RunAsync(repeat(number)))?.Entries;
+            var again = (await RunAsync(Fresh))?.Entries;
             if (first is not null && again is not null)
             {
                 suspects = [.. suspects.Except(first.DifferingFrom(again, ResultEntry.Tight))];
@@ -92,11 +71,6 @@ internal sealed class Trials(ISampleSite site, SampleRun call, TimeSpan expected
             else if (first != again)
             {
                 return [];
-            }
-
-            if (!HasTime)
-            {
-                break;
             }
         }
 
@@ -112,8 +86,4 @@ internal sealed class Trials(ISampleSite site, SampleRun call, TimeSpan expected
 internal sealed record Trial(SampleRun Run, ResultEntries Entries, string[] Seeds, string[] OwnSeeds);
 
 /// <summary>A function's checks cannot be completed. The message completes "because ...".</summary>
-internal sealed class TrialsEndedException(string reason) : Exception(reason)
-{
-    public const string TooSlow =
-        "they would add more than a second to the call. To have them, give a smaller `sample`, and load libraries at the top of the file";
-}
+internal sealed class TrialsEndedException(string reason) : Exception(reason);

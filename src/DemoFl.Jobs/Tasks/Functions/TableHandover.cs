@@ -76,6 +76,9 @@ internal sealed class TableHandover
 
     public string[] ColumnNames => Array.ConvertAll(_columns, column => column.Name);
 
+    /// <summary>The names of the schema's fields, without the derived columns.</summary>
+    public IEnumerable<string> FieldNames => _schema.Fields.Select(column => column.Name);
+
     public IEnumerable<string> CategoryNames =>
         _columns.Where(column => column.Type == FieldType.Category).SelectMany(column => column.Levels);
 
@@ -155,6 +158,21 @@ internal sealed class TableHandover
             }
 
             return Typed(column, [.. cohort.Select(ReaderOf(column, table))]);
+        }
+    }
+
+    /// <summary>The fields whose exact names the owner has written, in the table's header or in the mapping. It reads no rows.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public string[] OwnersColumns(OwnerTableSource source)
+    {
+        using var rows = Open(source, []);
+        return [.. FieldNames.Where(IsOwners)];
+
+        // The option label maps the target, whatever the analyst has named it.
+        bool IsOwners(string name, int field)
+        {
+            bool isMapped = field != _schema.Target && rows.MappingOf(field).Column is not null;
+            return isMapped || (rows.PositionOf(field) >= 0 && rows.ColumnOf(field) == name);
         }
     }
 

@@ -15,9 +15,11 @@ public interface ITableModel
     SchemaRows OpenRows(string spec) => OpenRows(spec, Task);
 
     /// <summary>
-    /// Predicts every row in order. A number beyond a bound is used as it is; an unknown category or unreadable cell counts as missing.
-    /// Both are listed in <see cref="SchemaRows.Misfits"/> once all rows are read.
+    /// Predicts every row in order. A number beyond a bound is used as it is, and is listed in <see cref="SchemaRows.Misfits"/>.
     /// </summary>
+    /// <exception cref="InvalidDataException">
+    /// An input has an unknown category, an unreadable cell or a code such as -999. It is thrown before the enumeration ends.
+    /// </exception>
     IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default);
 
     internal static SchemaRows OpenRows(string spec, TableTask task)

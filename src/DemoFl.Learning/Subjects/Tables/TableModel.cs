@@ -36,7 +36,7 @@ public sealed class TableModel : ITableModel
         var (layout, values, metadata) = Safetensors.Read(path);
         return Of(layout, values, metadata)
             ?? throw new InvalidDataException(
-                $"{path} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict` matches its columns by position."
+                $"{path} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict --by-position` matches its columns by position."
             );
     }
 
@@ -60,7 +60,7 @@ public sealed class TableModel : ITableModel
     public SchemaRows OpenRows(string spec) => ITableModel.OpenRows(spec, Task);
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidDataException">A value is missing, and the model has no imputation rule.</exception>
+    /// <exception cref="InvalidDataException">A cell is unusable, or a value is missing and the model has no imputation rule.</exception>
     public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default)
     {
         int width = Task.Inputs.All.Length;
@@ -75,6 +75,11 @@ public sealed class TableModel : ITableModel
                     (rows.Line, Task.Schema.Identifier is { } identifier ? rows.TextOf(identifier) : null, rows[Task.Schema.Target!.Value])
                 );
                 RequireValues(rows);
+            }
+
+            if (known.Count < BlockRows)
+            {
+                UnusableCells.RequireNoneInInputs(rows);
             }
 
             if (known.Count == 0)

@@ -51,7 +51,7 @@ internal sealed record ParameterRule(string Name, ParameterKind Kind)
         {
             ParameterKind.Numbers => DescribeShape() + DescribeRange(),
             ParameterKind.Choice => DescribeChoices(),
-            ParameterKind.Column => "plain names of columns",
+            ParameterKind.Column => "names of columns",
             ParameterKind.Category => "plain names of categories",
             ParameterKind.Name => $"plain names that match {Pattern}",
             ParameterKind.Formula => "a formula of DemoFl's grammar",

@@ -15,7 +15,7 @@ import numpy as np
 
 @contextlib.contextmanager
 def fresh_state(folder: str, variables: Mapping[str, str]) -> Iterator[None]:
-    """Hides the modules in the code's folder, the temporary files, later environment variables and the global generators' states."""
+    """Hides the modules in the code's folder, the workspace, temporary files, later environment variables and the generators' states."""
     with contextlib.ExitStack() as restore:
         restore.enter_context(warnings.catch_warnings())
 
@@ -24,6 +24,9 @@ def fresh_state(folder: str, variables: Mapping[str, str]) -> Iterator[None]:
 
         restore.callback(_set_variables, dict(os.environ))
         _set_variables(variables)
+
+        if "DEMOFL_WORKSPACE" in variables:
+            os.environ["DEMOFL_WORKSPACE"] = restore.enter_context(tempfile.TemporaryDirectory())
 
         empty = restore.enter_context(tempfile.TemporaryDirectory())
         restore.callback(setattr, tempfile, "tempdir", tempfile.tempdir)

@@ -6,7 +6,6 @@ import contextlib
 import importlib
 import inspect
 import os
-import time
 import traceback
 from typing import Any, Callable, Dict, Optional
 
@@ -69,9 +68,7 @@ class Runner:
         return {"functions": descriptions}
 
     def _on_sample(self, request: Message) -> Message:
-        began = time.process_time()
-        reply = self._try(request) if request["op"] == "try" else self._call_watched(request)
-        return {**reply, "cpuSeconds": array_of(time.process_time() - began)}
+        return self._try(request) if request["op"] == "try" else self._call_watched(request)
 
     def _call_watched(self, request: Message) -> Message:
         name = request["function"]
@@ -79,8 +76,7 @@ class Runner:
             return self._call(self._functions, request)
         with self._comparisons.watching(self._functions[name]):
             reply = self._call(self._functions, request)
-        found = [_warning("never-equal", name, column, finding) for column, finding in self._comparisons.found.items()]
-        return {**reply, "warnings": [*reply.get("warnings", []), *found]}
+        return {**reply, "neverEqual": list(self._comparisons.found.values())}
 
     def _try(self, request: Message) -> Message:
         """Calls the function in a newly loaded copy of the code, and leaves the state of the job's own calls alone."""
@@ -142,13 +138,9 @@ def _description_of(name: str, function: Callable[..., Any]) -> Message:
         "parameters": parameters_of(function, mark.declared)}
 
 
-def _warning(code: str, function: str, subject: str, finding: str) -> Message:
-    return {"code": code, "subject": f"{function}: {subject}", "text": f"{function} {finding}"}
-
-
 def _warning_of_chain(function: str, statement: str) -> Message:
     finding = f"has a chained assignment in {statement}. At a site with pandas 3, that has no effect and fails the call. {ADVICE}"
-    return _warning("chained-assignment", function, statement, finding)
+    return {"code": "chained-assignment", "subject": f"{function}: {statement}", "text": f"{function} {finding}"}
 
 
 def _summed(result: Any, layout: Optional[Message]) -> Message:

@@ -1,5 +1,6 @@
 """Reads a column's cells by a schema's field, with the rules of the program's own reader."""
 
+import collections
 import datetime
 import math
 import re
@@ -23,11 +24,15 @@ _SECONDS = {
     "minutes min mins": 60, "hours hour hrs h": 3600, "days day d": 86400, "weeks week": 604800, "months month mo": 2629800,
     "years year yrs yr y": 31557600}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
-_MISSING = "Such cells count as missing."
+_FEW_ROWS = 10
+_LARGEST_RARE_SHARE = 0.9
 
 
 def read_column(table: Any, field: _Field) -> List[Any]:
-    """Returns numbers, category indices or datetimes, with None for missing values. Warns once for each kind of violation."""
+    """Returns numbers, category indices or datetimes, with None for missing values. Warns once for each kind of violation.
+
+    Raises ValueError for a cell of which the model would take another value than the table means.
+    """
     name = field["name"]
     if name not in table:
         raise ValueError(f"The table has no column {name!r}, which the model needs. Add or rename it.")
@@ -44,6 +49,8 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     cells = [None if _is_null(value) else _text(_plain(value, field) if isinstance(value, str) else value) for value in values]
     try:
         known = {cell: (None, None) if cell is None else read(cell, field) for cell in dict.fromkeys(cells)}
+        if read is _category:
+            _require_rare([cell for cell in cells if known[cell][1]], len(cells), field)
     except (TypeError, ValueError) as error:
         raise ValueError(f"Column {name!r}: {error}. Correct the value, or mark it as missing.") from error
     violations: Dict[str, List[Any]] = {}
@@ -71,11 +78,13 @@ def _number(text: str, field: _Field) -> _Cell:
     value = float(text.translate(_FULL_WIDTH))
     bounds = field.get("constraints", {})
     if not math.isfinite(value):
-        return None, f"which is not a number. {_MISSING}"
+        raise ValueError(f"{text!r} is not a finite number")
     if any(value == _parse(_plain(code, field)) or value == _parse(code) for code in field.get("missingValues", [])):
         return None, None
     if field["type"] == "integer" and not value.is_integer():
         return value, f"which is not an integer. {_USED}"
+    if _is_missing_code(value, bounds):
+        raise ValueError(f"{text!r} is far beyond its bounds, like a code for a missing value")
     if value < bounds.get("minimum", -math.inf) or value <= bounds.get("exclusiveMinimum", -math.inf):
         return value, f"beyond its minimum. {_USED}"
     if value > bounds.get("maximum", math.inf) or value >= bounds.get("exclusiveMaximum", math.inf):
@@ -83,8 +92,35 @@ def _number(text: str, field: _Field) -> _Cell:
     return value, None
 
 
+def _is_missing_code(value: float, bounds: Dict[str, float]) -> bool:
+    """A number of nines beyond a bound, which has an impossible sign, or more than twice the size of either bound."""
+    low = bounds.get("minimum", bounds.get("exclusiveMinimum", -math.inf))
+    high = bounds.get("maximum", bounds.get("exclusiveMaximum", math.inf))
+    if low <= value <= high or not value.is_integer() or set(str(abs(int(value)))) != {"9"}:
+        return False
+    return value < 0 <= low or abs(value) > 2 * max(abs(bound) for bound in (low, high) if math.isfinite(bound))
+
+
+def _require_rare(unknown: List[Any], rows: int, field: _Field) -> None:
+    """Only rareAs accepts unknown categories, and only as long as they cannot be another coding of the column."""
+    if not unknown:
+        return
+    commonest, count = collections.Counter(unknown).most_common(1)[0]
+    fill_column = len(unknown) >= _FEW_ROWS and len(unknown) > _LARGEST_RARE_SHARE * rows
+    if "rareAs" not in field or count >= _FEW_ROWS or fill_column:
+        raise ValueError(f"{commonest!r} is not among the model's categories {_listed([own[0] for own in _spellings(field)])}")
+
+
+def _spellings(field: _Field) -> List[List[str]]:
+    return [[name] for name in field["categories"]] if "categories" in field else [field["falseValues"], field["trueValues"]]
+
+
+def _listed(names: List[str]) -> str:
+    return ", ".join(names[:8]) + (", ..." if len(names) > 8 else "")
+
+
 def _category(text: str, field: _Field) -> _Cell:
-    spellings = [[name] for name in field["categories"]] if "categories" in field else [field["falseValues"], field["trueValues"]]
+    spellings = _spellings(field)
     names = [own[0] for own in spellings]
     if exact := [code for code, own in enumerate(spellings) if text in own]:
         return exact[0], None
@@ -97,10 +133,10 @@ def _category(text: str, field: _Field) -> _Cell:
             return code, None
     if equal := [code for code, name in enumerate(names) if _parse(name) == _parse(text)]:
         return equal[0], None
-    listed = f"but its categories are {', '.join(names[:8])}{', ...' if len(names) > 8 else ''}."
+    listed = f"but its categories are {_listed(names)}."
     if (rare := field.get("rareAs")) in names:
         return names.index(rare), f"{listed} Such cells count as {rare!r}."
-    return None, f"{listed} {_MISSING}"
+    return None, f"{listed} Such cells count as missing."
 
 
 def _date(text: str, field: _Field) -> _Cell:

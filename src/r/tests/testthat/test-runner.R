@@ -102,23 +102,30 @@ test_that("a time means the same in every site's time zone", {
   expect_identical(call_site("returns", what = "sum(table$seen > as.POSIXct('1970-01-01 00:00:01'))")$result[[1]], 2L)
 })
 
-test_that("on the sample, a comparison with a value that no row can have is a warning", {
+test_that("on the sample, a comparison with a value that no row can have is found", {
   # Only a node writes logical columns.
   on_sample <- local_runner("count <- summed(function(table, what) {
     table$died <- as.logical(table$died)
     sum(eval(str2lang(what)))
   })")
-  on_sample("load", table = data.frame(died = c(TRUE, FALSE), arm = factor(c("a", "b"))), path = NULL, isSample = 1L)
+  rows <- data.frame(died = c(TRUE, FALSE), arm = factor(c("a", "b")), age = c(50, 60))
+  on_sample("load", table = rows, path = NULL, isSample = 1L)
   reply_to <- function(what) {
     on_sample("call", `function` = as_text("count"), kind = as_text("summed"), arguments = as_map(list(what = what)), layout = NULL)
   }
-  for (what in c("table$died == 'yes'", "with(table, died != 'no')", "table$died %in% c('y', 'yes')", "table$arm == 'A'")) {
-    expect_identical(reply_to(what)$warnings[[1]]$code, "never-equal", label = what)
+  impossible <- c(
+    "table$died == 'yes'", "with(table, died != 'no')", "table$died %in% c('y', 'yes')", "table$arm == 'A'", "'A' == table$arm",
+    "table$arm == 1", "table$age == 'old'"
+  )
+  for (what in impossible) {
+    expect_match(reply_to(what)$neverEqual[[1]], "which no row can have", label = what)
   }
+  expect_null(reply_to("as.character(table$arm) == 'A'")$neverEqual)
+  expect_null(reply_to("table$age == '50'")$neverEqual)
   for (what in c("table$died == 1", "table$arm == 'a'", "table$arm %in% c('a', 'c')", "ifelse(table$died, 'yes', 'no') == 'yes'")) {
-    expect_identical(utils::head(reply_to(what), -1), list(result = setNames(list(1L), "")), label = what)
+    expect_identical(reply_to(what), list(result = setNames(list(1L), "")), label = what)
   }
-  expect_null(call_site("returns", what = "sum(table$arm == 'A')")$warnings)
+  expect_null(call_site("returns", what = "sum(table$arm == 'A')")$neverEqual)
 })
 
 test_that("code that does not load is a fault", {

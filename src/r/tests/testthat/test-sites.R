@@ -65,27 +65,31 @@ test_that("a yes-or-no column is logical, and selects rows", {
   expect_same(sites$ages(), sum(pooled$age[pooled$died == 1]))
 })
 
-test_that("a basis that each site derives from its own rows is a warning", {
-  expect_warning(sites$design(formula = "~ poly(age, 2)"), class = "basis-by-site")
+refusal_of <- function(call, ...) {
+  expect_error(call, ..., class = "demofl_site_error")$faults$kind
+}
+
+test_that("a basis that each site derives from its own rows is refused", {
+  expect_identical(refusal_of(sites$design(formula = "~ poly(age, 2)")), "basis-by-site")
   expect_same(sites$design(formula = "~ poly(age, 2, raw = TRUE)"), c(nrow(pooled), sum(pooled$age), sum(pooled$age^2)))
 })
 
-test_that("an entry that is no sum is a warning, unless it is declared", {
-  expect_warning(sites$means(), "of 'pooled' in the result of means", class = "not-a-sum")
+test_that("an entry that is no sum is refused, unless it is declared", {
+  expect_identical(refusal_of(sites$means(), "of 'pooled' in the result of means"), "not-a-sum")
 })
 
-test_that("each site has its own repeatable draws, and one seed for all is a warning", {
+test_that("each site has its own repeatable draws, and one seed for all is refused", {
   expect_silent(sites$draws(seed = 3, is_own = TRUE))
-  expect_warning(sites$draws(seed = 3, is_own = FALSE), class = "same-seed")
+  expect_identical(refusal_of(sites$draws(seed = 3, is_own = FALSE)), "same-seed")
   drawn <- sites$own_draw(seed = 3)$draw
   expect_length(unique(c(drawn, sites$own_draw(seed = 4)$draw)), 6)
   expect_identical(sites$own_draw(seed = 3)$draw, drawn)
   expect_error(site_seed(0.5), "integer", class = "demofl_error")
 })
 
-test_that("a result that depends on an earlier call is a warning, and a cache is none", {
+test_that("a result that depends on an earlier call is refused, and a cache is not", {
   expect_silent(sites$choose(age = 60))
-  expect_warning(sites$chosen(), class = "depends-on-calls")
+  expect_identical(refusal_of(sites$chosen()), "depends-on-calls")
   expect_silent(expect_identical(sites$cached(), sites$cached()))
 })
 

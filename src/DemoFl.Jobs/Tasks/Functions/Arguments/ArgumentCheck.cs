@@ -4,16 +4,23 @@ using DemoFl.Reporting;
 namespace DemoFl.Jobs;
 
 /// <summary>
-/// Holds a call's arguments against the job's declarations. It reads no rows, so a refusal reveals nothing about a site. A node runs it
+/// Holds a call's arguments against the job's declarations. It reads no rows, so a refusal reveals none. A node runs it
 /// before it charges a call, and a driver before it sends one. Immutable.
 /// </summary>
 /// <param name="rules">Valid rules.</param>
 /// <param name="table">Null for a job without a schema.</param>
-internal sealed class ArgumentCheck(ArgumentRules rules, TableHandover? table)
+/// <param name="isForR">Whether the functions are written in R.</param>
+/// <param name="ownersColumns">Reads the columns whose names the site's owner has written; null if there are none.</param>
+internal sealed class ArgumentCheck(
+    ArgumentRules rules,
+    TableHandover? table,
+    bool isForR = false,
+    Func<IEnumerable<string>>? ownersColumns = null
+)
 {
     private const int MaxQuoted = 300;
 
-    private readonly PlainNames _names = new(table);
+    private readonly PlainNames _names = new(table, isForR, ownersColumns ?? (() => []));
 
     /// <summary>The arguments as the function gets them: each formula is replaced by its rendering.</summary>
     /// <exception cref="CallFaultException">The rules lack the function, or do not allow an argument.</exception>

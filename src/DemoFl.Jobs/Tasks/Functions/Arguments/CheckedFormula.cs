@@ -73,8 +73,8 @@ internal sealed partial class CheckedFormula
     [GeneratedRegex(
         """
             ([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?
-            | (splines::)?[A-Za-z][A-Za-z0-9_.]*
-            | "[^"]*" | '[^']*'
+            | (splines::)?\p{L}[\p{L}\p{M}0-9_.]*
+            | "[^"]*" | '[^']*' | `[^`]*`
             | [<>=!]= | \*\* | %in% | [^\x20\t\r\n]
             """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
@@ -150,21 +150,59 @@ internal sealed partial class CheckedFormula
             return Constant();
         }
 
-        if (Next == "" || !char.IsAsciiLetter(Next[0]))
+        if (Next is ['`', _, ..])
+        {
+            return $"`{QuotedColumn()}`";
+        }
+
+        if (Next == "" || !char.IsLetter(Next[0]))
         {
             throw Expected("a column, a number or a text in quotes");
         }
 
-        return AfterNext == "(" ? Call() : Variable();
+        if (AfterNext != "(")
+        {
+            return Variable();
+        }
+
+        return Next == "Q" ? PatsyColumn() : Call();
+    }
+
+    /// <summary>Python's patsy writes <c>Q("blood pressure")</c> for a name that is not plain.</summary>
+    private string PatsyColumn()
+    {
+        Require("Q");
+        Require("(");
+        if (!IsQuoted(Next) || _names.IsPlain(Next[1..^1]))
+        {
+            throw Expected("a quoted name of a column that is not plain");
+        }
+
+        string name = QuotedColumn();
+        Require(")");
+        return $"Q(\"{name}\")";
+    }
+
+    /// <summary>The name between backticks or quotes. It has no character that could end them.</summary>
+    private string QuotedColumn()
+    {
+        string name = Take()[1..^1];
+        _variables++;
+        if (name.Any(letter => letter is '`' or '"' or '\\' || char.IsControl(letter)))
+        {
+            throw new FormatException($"'{name}' cannot be quoted; give the column a plain name with the job key derive");
+        }
+
+        return _names.IsColumn(name) ? name : throw new FormatException(_names.WhyNoColumn(name));
     }
 
     private string Variable()
     {
         string name = Take();
         _variables++;
-        if (!PlainNames.IsPlain(name))
+        if (!_names.IsPlain(name))
         {
-            throw new FormatException($"'{name}' is not plain; {PlainNames.Rule}");
+            throw new FormatException($"'{name}' is not plain, so put it in backticks, or for patsy in Q(\"...\"); {PlainNames.Rule}");
         }
 
         return _names.IsColumn(name) || !_names.HasSchema ? name : throw new FormatException($"'{name}' is no column of the table");
@@ -183,7 +221,7 @@ internal sealed partial class CheckedFormula
         }
 
         string text = Take()[1..^1];
-        return PlainNames.IsPlain(text) ? $"\"{text}\"" : throw new FormatException($"'{text}' is not plain; {PlainNames.Rule}");
+        return _names.IsPlain(text) ? $"\"{text}\"" : throw new FormatException($"'{text}' is not plain; {PlainNames.Rule}");
     }
 
     private string Call()

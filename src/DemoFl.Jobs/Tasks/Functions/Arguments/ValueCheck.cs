@@ -163,7 +163,8 @@ internal sealed class ValueCheck(ParameterRule rule, PlainNames names)
             rule.Kind switch
             {
                 ParameterKind.Numbers => $"it has the text '{text}', and a job with declarations takes texts only where they are declared",
-                not ParameterKind.Choice when !PlainNames.IsPlain(text) => $"'{text}' is not plain; {PlainNames.Rule}",
+                ParameterKind.Column => names.WhyNoColumn(text),
+                not ParameterKind.Choice when !names.IsPlain(text) => $"'{text}' is not plain; {PlainNames.Rule}",
                 _ => $"'{text}' is not among them",
             }
         );
@@ -175,7 +176,7 @@ internal sealed class ValueCheck(ParameterRule rule, PlainNames names)
             ParameterKind.Choice => _choices.Contains(text),
             ParameterKind.Column => names.IsColumn(text),
             ParameterKind.Category => names.IsCategory(text),
-            ParameterKind.Name => PlainNames.IsPlain(text) && _pattern!.IsMatch(text),
+            ParameterKind.Name => names.IsPlain(text) && _pattern!.IsMatch(text),
             _ => false,
         };
 

@@ -163,7 +163,7 @@ public sealed class DrawnArgumentTests(ITestOutputHelper output) : FolderTests
     private static bool IsPlain(string text)
     {
         string[] parts = text.Split('.');
-        bool hasOnlyWords = parts.All(part => part is not "" && part.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_'));
+        bool hasOnlyWords = parts.All(part => part is not "" && part.All(letter => char.IsLetterOrDigit(letter) || letter == '_'));
         return hasOnlyWords && text[0] != '_' && parts.Skip(1).All(part => char.IsAsciiDigit(part[0])) && text != "repeat";
     }
 
