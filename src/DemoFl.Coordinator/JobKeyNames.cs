@@ -9,6 +9,7 @@ internal static class JobKeyNames
     public const string Parties = "parties";
     public const string SettleAfter = "settle-after";
     public const string KMin = "k-min";
+    public const string BestBy = "best-by";
     public const string Tenure = "tenure";
     public const string Readers = "readers";
     public const string Ring = "ring";

@@ -38,14 +38,9 @@ internal static class AccuracyUnits
         );
     }
 
-    /// <summary>The results with their accuracies as fractions. An unstated unit is percent if the census has a site in percent.</summary>
-    public static SiteResult[] InFractions(SiteResult[] results, ModelCensus[] census)
-    {
-        bool othersUsePercent = Array.Exists(census, model => model.InPercent > 0);
-        return Array.ConvertAll(results, result =>
-            result.Unit == AccuracyUnit.Percent || (result.Unit == AccuracyUnit.Unstated && othersUsePercent) ? FromPercent(result) : result
-        );
-    }
+    /// <summary>The results with their accuracies as fractions. A job in which an unstated unit may be percent has been refused.</summary>
+    public static SiteResult[] InFractions(SiteResult[] results) =>
+        Array.ConvertAll(results, result => result.Unit == AccuracyUnit.Percent ? FromPercent(result) : result);
 
     private static SiteResult FromPercent(SiteResult result)
     {

@@ -73,12 +73,12 @@ internal sealed class EvaluatingParty(SiteOwner owner, OwnerTableSource? source,
         }
     }
 
-    private SiteResult[] ResultsIn(EvaluationState state) => AccuracyUnits.InFractions(AccuracyUnits.AtSite(_results), state.Census);
+    private SiteResult[] ResultsInFractions() => AccuracyUnits.InFractions(AccuracyUnits.AtSite(_results));
 
     private ExactAnswer AnswerPooled(RoundOrder order, IPartyNode node, EvaluationState state, PooledRound round)
     {
         _digest ??= DigestOf(order.Run, node);
-        long[] words = [.. round.Answer(ResultsIn(state)), _digest.Value];
+        long[] words = [.. round.Answer(ResultsInFractions()), _digest.Value];
         if (words.Length != order.Length)
         {
             throw new NoAnswerException("the round request contradicts its evaluation");
@@ -94,7 +94,7 @@ internal sealed class EvaluatingParty(SiteOwner owner, OwnerTableSource? source,
     {
         var figures = new EvaluationSheet(pooled);
         var request = pooled.Request;
-        OwnSheet[] own = _digest is null ? [] : [figures.Of(ResultsIn(pooled.State))];
+        OwnSheet[] own = _digest is null ? [] : [figures.Of(ResultsInFractions())];
         if (pooled.State.BySite is not { } release)
         {
             Array.ForEach(own, sheet => OwnFigures.Deliver(order.Run, figures.Sheet, sheet, owner));

@@ -75,14 +75,6 @@ internal sealed class EvaluationWords(PooledEvaluation pooled)
                     + "its figures are not those of the trained model. Evaluate a job's final model with the trainers that trained it."
             );
         }
-
-        if (census.InUnstatedUnit > 0 && Array.Exists(State.Census, any => any.InPercent > 0))
-        {
-            yield return EvaluationCodes.AccuracyUnitAmbiguous.Of(
-                $"Some sites report the accuracy in percent, so a value of at most 1 at {census.InUnstatedUnit} of the sites was read as "
-                    + "percent too. If it is a fraction, the accuracy is too low. Let all trainers report a fraction from 0 to 1."
-            );
-        }
     }
 
     private IEnumerable<Diagnostic> OfContributors(ModelCensus census)

@@ -111,6 +111,12 @@ internal sealed class PooledEvaluation
             return $"the sites have fewer than {request.MinRows} validation examples together (min-rows); add sites or examples";
         }
 
+        if (census.InUnstatedUnit > 0 && Array.Exists(state.Census, any => any.InPercent > 0))
+        {
+            return $"some sites report the accuracy in percent, and {census.InUnstatedUnit} a value of at most 1, which may be a fraction; "
+                + "let all trainers report a fraction from 0 to 1";
+        }
+
         return request.HasCurves && census.Classes is < 2 or > ExampleScores.MaxClasses
             ? $"the sites' scores for '{request.Models[model].Name}' have different numbers of classes; let every trainer score all classes"
             : null;

@@ -74,14 +74,16 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
     public override SubjectState Restore(RunProgress progress)
     {
         var carried = job.Submission.Carried?.After(progress.LastCommit?.Round);
-        var judged = progress.JudgedFor(job);
+        var history = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
+            ?? EarlierRuns.HistoryOf(progress, job);
+        bool awaitsEvaluation = job.HeldOut is null && TrainingSchedule.AwaitsEvaluation(Rules, history);
+        var judged = awaitsEvaluation ? null : progress.JudgedFor(job);
         var state = new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, judged)
         {
             Beside = progress.LastCommit?.Beside.Memory ?? default,
             Search = carried?.Search,
             ShownFigures = carried?.ShownFigures ?? default,
-            History = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
-                ?? EarlierRuns.HistoryOf(progress, job),
+            History = history,
         };
         return carried?.GroupMeans is { IsEmpty: false } means ? GroupedState.Of(state).With(means) : state;
     }
@@ -125,15 +127,18 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
 
     private IRoundSubject CreateAveraging()
     {
+        // A server's stored settings include the defaults, so only the submission tells that the author has named this one.
+        bool isBestByGiven = job.Submission.GivenKeys?.Contains(JobKeyNames.BestBy) == true;
+        var rules = Rules.Options is { } options ? Rules with { Options = options with { IsBestByGiven = isBestByGiven } } : Rules;
         if (job.Table is { IsAgreed: true } table)
         {
-            return new TableRun(Rules, table, job.Model!, job.HeldOut, job.IsJudgedByOwners)
+            return new TableRun(rules, table, job.Model!, job.HeldOut, job.IsJudgedByOwners)
             {
                 Strategy = job.Strategy,
                 Level = job.PreparationLevel,
             };
         }
 
-        return new TrainingRun(Rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
+        return new TrainingRun(rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
     }
 }

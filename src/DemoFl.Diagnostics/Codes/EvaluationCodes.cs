@@ -22,6 +22,13 @@ internal static class EvaluationCodes
         "Give every trainer validation data and the same metrics, or name the job's `sites`."
     );
 
+    public static readonly DiagnosticCode EvaluationSkipped = new(
+        "evaluation-skipped",
+        Analyst,
+        "Under `group-median` there are no evaluation rounds, so trainers that validate only in those, like Flower clients, never do.",
+        "Measure the final model with the task `evaluate`."
+    );
+
     public static readonly DiagnosticCode LocalTensorsUntrained = new(
         "local-tensors-untrained",
         Analyst,
@@ -33,7 +40,8 @@ internal static class EvaluationCodes
     public static readonly DiagnosticCode AccuracyUnitAmbiguous = new(
         "accuracy-unit-ambiguous",
         Analyst,
-        "Some sites report an accuracy in percent, and others one of at most 1, which was read as percent too.",
+        "A round has no accuracy, because some parties report it in percent and others a value of at most 1, which may be a fraction. "
+            + "It is a note before the last round, unless the job stops early or sets `best-by`.",
         "Let all trainers report the accuracy as a fraction from 0 to 1."
     );
 

@@ -69,18 +69,11 @@ internal static class TrainerCodes
         "Load the same base model at every party, or turn the check of frozen weights off."
     );
 
-    public static readonly DiagnosticCode OpacusOptimizerMissing = new(
-        "opacus-optimizer-missing",
-        Owner,
-        "A module is prepared for Opacus, but is trained by an optimiser that is not Opacus' own, and so without its clipping and noise. "
-            + "The check needs PyTorch 2.",
-        "Step with the optimiser that `make_private()` returns, and wrap each new one in a `DPOptimizer`."
-    );
-
     public static readonly DiagnosticCode ClassesDiffer = new(
         "classes-differ",
         Owner,
-        "A trainer's classes are not the start file's. It trains anyway, because the labels may still agree, or under an epsilon.",
+        "A trainer's classes may not be the start file's. Classes that evidently differ are refused, except under an epsilon if their "
+            + "names come from the owner's data.",
         "Give every party, and the trainer that writes the start file, the same class names in the same order."
     );
 
@@ -125,18 +118,11 @@ internal static class TrainerCodes
         "Start from the last job's final model, or name a file in `local_path=`."
     );
 
-    public static readonly DiagnosticCode LocalTensorsMismatch = new(
-        "local-tensors-mismatch",
-        Owner,
-        "An earlier model of a run was loaded beside the local tensors of that run's final model.",
-        "Load the final model, or train again with fewer rounds."
-    );
-
     public static readonly DiagnosticCode LocalStateMissing = new(
         "local-state-missing",
         Owner,
         "A party first trains after round 1, without local tensors or a Flower `context.state`. If it has trained before, these were "
-            + "lost, as after a restart or more than four other jobs. "
+            + "lost, as after a node's restart or more than four other jobs. A resumed local run may also lack a client's attribute. "
             + "With `fraction` below 1 a late first round is usual, and this is a note.",
         "Keep local tensors in a file with `local_path=`. Ignore this code if the party has not trained in this job before."
     );
@@ -158,7 +144,7 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode SameFirstBatches = new(
         "same-first-batches",
         Owner,
-        "With `steps=` and unshuffled data, every round trains on the same first batches and never on the rest.",
+        "With `steps=`, two rounds began with the same batches of a stream or a custom sampler, so the rest may never be trained on.",
         "Shuffle the data anew for each pass."
     );
 
@@ -168,13 +154,6 @@ internal static class TrainerCodes
         "The loss does not tell `dice` how to read its input, and the output looks like probabilities or the target like one-hot masks. "
             + "The site then withholds the score. After a call outside `metrics=`, it withholds its accuracy and all named metrics.",
         "Give `dice` the argument `probabilities=` or `one_hot=`, with `functools.partial`."
-    );
-
-    public static readonly DiagnosticCode RankExamplesAmbiguous = new(
-        "rank-examples-ambiguous",
-        Owner,
-        "The ranks of a script report the same number of examples, and no sampler tells whether it is the site's or each rank's.",
-        "Pass `per_rank=True` or `per_rank=False` to `rounds()`."
     );
 
     public static readonly DiagnosticCode ScriptRestarted = new(
@@ -236,13 +215,6 @@ internal static class TrainerCodes
         "Look for missing or extreme values in the party's data."
     );
 
-    public static readonly DiagnosticCode EstimatorDiffers = new(
-        "estimator-differs",
-        Owner,
-        "A party's scikit-learn estimator has another penalty, loss or activation than the one that wrote the start file.",
-        "Give every party, and the trainer that writes the start file, the same estimator."
-    );
-
     public static readonly DiagnosticCode EstimatorSettingReplaced = new(
         "estimator-setting-replaced",
         Owner,
@@ -263,13 +235,6 @@ internal static class TrainerCodes
         "A convex scikit-learn estimator has not reached the pooled fit, for lack of rounds, parties or rows. Python "
             + "issues a `ConvergenceWarning`.",
         "Resume the run with all parties and more rounds."
-    );
-
-    public static readonly DiagnosticCode StartColumnsUnnamed = new(
-        "start-columns-unnamed",
-        Owner,
-        "The start file names no columns, so a DataFrame's columns are matched by position.",
-        "Write the start file with a trainer that has a DataFrame."
     );
 
     public static readonly DiagnosticCode FlowerVersionUntested = new(
@@ -308,13 +273,6 @@ internal static class TrainerCodes
         "Pass `keep_model=True`, or `keep_model=False` if you do not need that model."
     );
 
-    public static readonly DiagnosticCode TrainerDataChanges = new(
-        "trainer-data-changes",
-        Owner,
-        "The function `trainer=` gave a party other examples than in an earlier call, so training and validation data can mix.",
-        "Split the data outside the function, or with a generator that is seeded by the party's index."
-    );
-
     public static readonly DiagnosticCode ExecutorTrainedCopy = new(
         "executor-trained-copy",
         Owner,
@@ -336,32 +294,11 @@ internal static class TrainerCodes
         "Lower `num_cpus` or `num_gpus`, or ignore this warning if the cluster adds machines on demand."
     );
 
-    public static readonly DiagnosticCode StrategyStateLost = new(
-        "strategy-state-lost",
-        Analyst,
-        "A run has resumed without the earlier values of a Python strategy's attributes.",
-        "Keep such state in `round.memory`, or restore it before you resume."
-    );
-
-    public static readonly DiagnosticCode SelectionIgnoresEvaluate = new(
-        "selection-ignores-evaluate",
-        Analyst,
-        "The best model and early stopping follow the parties' figures, and not those of the function `evaluate=`.",
-        "Name a metric of the parties in `best_by`, or keep all checkpoints and pick a round from the history."
-    );
-
     public static readonly DiagnosticCode ArgumentLocalOnly = new(
         "argument-local-only",
         Analyst,
         "A Python call to a service has an argument that works only in a local run, such as `partition=` or a callback "
             + "that takes the model.",
         "Leave it out."
-    );
-
-    public static readonly DiagnosticCode AdapterIncomplete = new(
-        "adapter-incomplete",
-        Analyst,
-        "A saved PEFT adapter lacks trained tensors that belong to the base model.",
-        "Save the whole model, or train with their layers in the PEFT config's `modules_to_save`."
     );
 }

@@ -41,6 +41,20 @@ public static class Partitioner
         };
     }
 
+    /// <summary>
+    /// The shares of <see cref="Split"/>, each in the order in which the seed shuffles all examples, for a user who divides one by position.
+    /// </summary>
+    internal static int[][] SplitShuffled(Dataset data, string scheme, int parties, ulong seed)
+    {
+        int[] positions = new int[data.Count];
+        foreach (var (position, example) in Shuffled(data, new SeededRandom(seed)).Index())
+        {
+            positions[example] = position;
+        }
+
+        return Array.ConvertAll(Split(data, scheme, parties, seed), share => share.OrderBy(example => positions[example]).ToArray());
+    }
+
     private static int[][] Iid(Dataset data, int parties, ulong seed)
     {
         RequireAtLeast(data, parties, $"{parties} parties");

@@ -12,6 +12,9 @@ internal sealed class AggregatedStep(RuleOutcome outcome, IReadOnlyList<Lanes> c
 
     public ReadOnlySpan<byte> Lanes => _lanes.Bytes;
 
+    /// <inheritdoc cref="TrainingLanes.UnheardValidators"/>
+    public long UnheardValidators { get; init; }
+
     public void Read(Action<int, ReadOnlySpan<byte>> take)
     {
         ReadChunks(TakeChunk);

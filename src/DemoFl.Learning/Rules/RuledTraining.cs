@@ -26,6 +26,11 @@ public sealed class RuledTraining(IRoundSubject training, IUpdateRule rule) : IR
             return training.Take(state, order, sum);
         }
 
+        if (round.Purpose == RoundPurpose.Evaluation)
+        {
+            return training.Take(state, order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
+        }
+
         OpenUpdate?[] updates = [.. sum.Answers.Select(answer => OpenUpdate.Read(answer, round))];
         int[] valid = [.. Enumerable.Range(0, updates.Length).Where(i => updates[i] is not null)];
         if (valid.Length == 0)
@@ -35,7 +40,10 @@ public sealed class RuledTraining(IRoundSubject training, IUpdateRule rule) : IR
 
         var outcome = rule.Of([.. valid.Select(i => updates[i]!.Vector)], (TrainingState)state, round);
         int[] included = [.. valid.Where((_, position) => !outcome.LeftOut.Contains(position))];
-        var aggregate = new AggregatedStep(outcome, [.. included.Select(i => updates[i]!.Lanes)], round.Encoding.MaxSampleCount);
+        var aggregate = new AggregatedStep(outcome, [.. included.Select(i => updates[i]!.Lanes)], round.Encoding.MaxSampleCount)
+        {
+            UnheardValidators = TrainingLanes.Of(round, valid.Select(i => sum.Answers[i])).UnheardValidators,
+        };
         var step = training.Take(state, order, sum with { Answers = [aggregate] });
         return step with { Excluded = [.. valid.Except(included).Where(i => IsUnlike(updates[i]!, outcome))] };
     }

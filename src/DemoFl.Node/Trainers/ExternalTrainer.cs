@@ -43,6 +43,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
     private readonly RoundDiagnostics _diagnostics = new(logger);
+    private readonly HashSet<string> _metricsOfJob = [];
     private GrpcChannel _channel = address.Open();
     private JobTerms? _job;
     private TrainerRequests? _requests;
@@ -108,6 +109,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
+
+        _metricsOfJob.Clear();
 
         // Scores return in the stream.
         _onlyStreams = job.WantsScores;
@@ -303,11 +306,12 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private static bool RepeatsAccuracy(MetricSum metric, TrainingResult result) =>
         result.HasAccuracy && metric.Count == result.Evaluated && Math.Abs(metric.Sum - result.Correct - result.AccuracyRemainder) < 1e-6;
 
-    /// <summary>Warns once if the trainer's metrics are not the job's. With validation data it may measure them only there.</summary>
+    /// <summary>Warns once if the trainer's metrics are not the job's. It may measure each in training, in validation or in both.</summary>
     private void WarnOfMetrics(RoundSpec spec, TrainingResult result)
     {
-        var (wanted, reported) = (spec.Details?.Metrics ?? default, result.Metrics.Select(m => m.Name).ToArray());
-        string missing = string.Join(", ", wanted.Except(reported));
+        var wanted = spec.Details?.Metrics ?? default;
+        _metricsOfJob.UnionWith(wanted.Intersect(result.Metrics.Select(m => m.Name)));
+        string missing = string.Join(", ", wanted.Except(_metricsOfJob));
         string unlisted = string.Join(", ", result.Metrics.Where(m => !RepeatsAccuracy(m, result)).Select(m => m.Name).Except(wanted));
         bool areDue = spec.Purpose == RoundPurpose.Evaluation || (!HasValidationData && spec.Training.Stage == TrainingStage.Training);
         if (areDue && missing.Length > 0)

@@ -49,6 +49,9 @@ public sealed record TrainingHistory(bool IsExact)
     /// <summary>The other parties of that round.</summary>
     public int NonValidators { get; init; }
 
+    /// <summary>The named metrics that training rounds have revealed. An evaluation round need not have them too.</summary>
+    public ValueList<string> TrainingMetrics { get; init; }
+
     /// <summary>The parties' metrics in this commit, if they rank models; otherwise null.</summary>
     public Judgement? Measured { get; init; }
 

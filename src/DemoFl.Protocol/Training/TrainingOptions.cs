@@ -29,8 +29,8 @@ public sealed record TrainingOptions(int Tensors)
     public int EvaluateEvery { get; init; }
 
     /// <summary>
-    /// Whether parties evaluate even without a schedule, if at least k_min have validation data: the final model, and with
-    /// <see cref="Patience"/> every model.
+    /// Whether parties evaluate even without a schedule, if at least k_min have validation data: the final model, and every
+    /// model if the job compares them or has a target.
     /// </summary>
     public bool PartiesEvaluate { get; init; }
 
@@ -39,6 +39,9 @@ public sealed record TrainingOptions(int Tensors)
 
     /// <summary>The metric that ranks models: <c>loss</c>, a name in <see cref="Metrics"/>, or null for accuracy and then loss.</summary>
     public string? BestBy { get; init; }
+
+    /// <summary>Whether the job's author has set <c>best-by</c>, if only to its default.</summary>
+    internal bool IsBestByGiven { get; init; }
 
     /// <summary>Whether lower values of a named <see cref="BestBy"/> are better.</summary>
     public bool Minimises { get; init; }
@@ -50,7 +53,7 @@ public sealed record TrainingOptions(int Tensors)
     public bool RanksByNamedMetric => BestBy is not (null or "loss");
 
     /// <summary>Whether the job asks for a comparison of its models, by early stopping or by naming the metric.</summary>
-    public bool ComparesModels => Patience > 0 || BestBy is not null;
+    public bool ComparesModels => Patience > 0 || BestBy is not null || IsBestByGiven;
 
     /// <summary>Whether nodes that do not know <see cref="RoundDetails"/> would ignore a setting, and must be rejected.</summary>
     public bool NeedsDetails => Config.Length > 0 || Metrics.Count > 0 || EvaluateEvery > 0;

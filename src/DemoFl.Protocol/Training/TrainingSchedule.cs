@@ -93,9 +93,21 @@ public static class TrainingSchedule
         );
     }
 
-    /// <summary>Whether all parties evaluate each model, because the job decides by figures that a sample of them cannot give.</summary>
-    public static bool EvaluatesInPlaceOfSamples(CoordinatorRules rules) =>
-        rules is { Fraction: < 1, Options: { PartiesEvaluate: true } options } && (options.ComparesModels || rules.Target is not null);
+    /// <summary>Whether models before the final one get evaluation rounds, unless the training rounds validate them.</summary>
+    public static bool EvaluatesBetweenRounds(CoordinatorRules rules)
+    {
+        if (rules.Options is not { } options)
+        {
+            return false;
+        }
+
+        bool decidesByFigures = options.ComparesModels || rules.Target is not null;
+        return options.EvaluateEvery > 0 || (options.PartiesEvaluate && decidesByFigures);
+    }
+
+    /// <summary>Whether the parties' figures in this commit are of training, while only evaluation rounds count for the target.</summary>
+    public static bool AwaitsEvaluation(CoordinatorRules rules, TrainingHistory? history) =>
+        history is { CanValidate: true, IsEvaluation: false, IsFinal: false } && EvaluatesBetweenRounds(rules);
 
     private static TrainingQuestion WithLimits(
         TrainingQuestion question,
@@ -156,9 +168,6 @@ public static class TrainingSchedule
             return isFinal || trained % options.EvaluateEvery == 0;
         }
 
-        // A training round in which only some parties validate has no figures to rank, or to compare with a target.
-        bool lacksFigures = history.ValidatesInPart && (options.ComparesModels || rules.Target is not null);
-        bool ranksEachModel = EvaluatesInPlaceOfSamples(rules) || (!history.ValidatesInTraining && (options.Patience > 0 || lacksFigures));
-        return options.PartiesEvaluate && history.CanValidate && (isFinal || ranksEachModel);
+        return options.PartiesEvaluate && history.CanValidate && (isFinal || EvaluatesBetweenRounds(rules));
     }
 }

@@ -43,6 +43,7 @@ public static class TrainingRecords
         history.RoundsSinceBest = (uint)value.RoundsSinceBest;
         history.RankedParties = value.RankedParties;
         history.RankedExamples = value.RankedExamples;
+        history.TrainingMetrics.AddRange(value.TrainingMetrics);
         return history;
     }
 
@@ -79,6 +80,7 @@ public static class TrainingRecords
             RoundsSinceBest = Field.Int(value.RoundsSinceBest, "history.rounds_since_best", int.MaxValue),
             RankedParties = value.RankedParties,
             RankedExamples = value.RankedExamples,
+            TrainingMetrics = new(Field.List(value.TrainingMetrics, "history.training_metrics", RoundDetails.MaxMetrics, MetricName)),
         };
     }
 

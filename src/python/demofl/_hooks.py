@@ -82,6 +82,11 @@ class DefersSaving(Protocol):
         """Writes that file, once the copy's state has returned."""
 
 
+class NotesResume(Protocol):
+    def _note_resume(self) -> None:
+        """Learns that it has got its state of a resumed run."""
+
+
 class HasJobState(Protocol):
     def _job_state(self) -> Any:
         """Replaces ``party_state`` as the state that is kept apart for each job."""
@@ -221,6 +226,19 @@ def inherits_state(trainer: object, kind: CallKind) -> bool:
 def client_object(trainer: object) -> Any:
     """The Flower client whose attributes are its state, or None."""
     return getattr(trainer, "_client_object", None)
+
+
+def state_holder(trainer: object) -> Any:
+    """Flower makes new clients for each run, so a client object's attributes are its trainer's state."""
+    client = client_object(trainer)
+    return trainer if client is None else client
+
+
+def needs_state_file(trainer: Any) -> bool:
+    """Whether it has a ``party_state`` that no ``keep_state`` of its own stores."""
+    if not (supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)):
+        return False
+    return not supports(trainer, KeepsState) or (_is_ours(trainer.keep_state) and not _is_ours(trainer.party_state))
 
 
 def takes_turns(trainer: Any) -> bool:

@@ -28,6 +28,7 @@ from ._serving.job_states import KEPT_RUNS, JobStates
 from ._serving.seeding import Seeded
 from ._serving.summary import parts_of, summary_of
 from ._serving.unchanged import ChangeCheck
+from ._torch.opacus import private_steps_only
 from ._warnings import JobWarnings, sent_to, warn_without_raising
 from .scores import Scores
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
@@ -179,6 +180,7 @@ class TrainerService:
         if request is not None and not (self._accepted is not None and self._states.is_in(request.run)):
             self._describe(_job_of(request, _vectors.shapes_of(header.tensors)), request)
         self._states.load_personal(self._stateful, parameters, plan)
+        self._states.load_resumed(self._stateful, plan)
         self._states.note_round(parameters, plan)
 
     def _evaluated(self, parameters, header, plan, context):
@@ -194,6 +196,7 @@ class TrainerService:
                 scores = evaluation.scores if plan.wants_scores else None
                 if scores is not None and not isinstance(scores, Scores):
                     raise TypeError(f"an Evaluation's scores must be a demofl.Scores, not {type(scores).__name__}")
+                self._states.store(self._stateful, plan)
                 summary = summary_of(evaluation)
                 summary.untrained_local = self._states.review_validation(evaluation.untrained_local, plan)
                 return self._checked({}, summary), scores
@@ -223,6 +226,7 @@ class TrainerService:
                 buffers = _vectors.buffers_of(update.parameters, shapes)
                 self._change.after(update, plan)
                 self._states.note_update(self._stateful)
+                self._states.store(self._stateful, plan)
                 summary = summary_of(update)
                 summary.untrained_local = summary.held_out and self._states.review_validation(update.untrained_local, plan)
                 return self._checked(update.parameters, summary), buffers
@@ -236,7 +240,7 @@ class TrainerService:
         train = self._trainer.train
         if str(getattr(train, "__module__", "")).startswith("demofl."):
             return train(parameters, plan)
-        with read_by("the trainer's train()", plan) as tracked:
+        with read_by("the trainer's train()", plan) as tracked, private_steps_only():
             return train(parameters, tracked)
 
     def _checked(self, tensors, summary):

@@ -7,6 +7,7 @@ from typing import Callable, Mapping, Optional
 from ._nested import flatten as flatten  # noqa: F401
 from ._nested import unflatten as unflatten  # noqa: F401
 from ._serving.ignored_keys import read_by
+from ._torch.opacus import private_steps_only
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 
@@ -35,7 +36,7 @@ class FunctionTrainer:
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """Calls the function."""
-        with read_by("the trainer's function", plan) as tracked:
+        with read_by("the trainer's function", plan) as tracked, private_steps_only():
             return self._function(parameters, tracked)
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:

@@ -85,11 +85,12 @@ def rounds(
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
     classes
         The class names in the order of their numbers, such as ``dataset.classes``. They are compared with those of the start file.
-        By default, the PyTorch datasets that exist at this call are searched for them, and a difference only warns. False omits the check.
+        By default, the PyTorch datasets that exist at this call are searched for them, and only a class with another number is
+        refused. False omits the check.
     per_rank
         With several ranks: True if each reports its own ``examples``, which are added, and False if each reports the whole site's. By
         default, numbers that differ are added, and so is the length of a ``DistributedSampler``, while its dataset's length counts once.
-        Any other number counts once, with a warning. Means are averaged over the ranks, and ``(sum, count)`` pairs are added.
+        Any other number is refused. Means are averaged over the ranks, and ``(sum, count)`` pairs are added.
         The examples that a ``DistributedSampler`` repeats to fill the ranks are left out of a validation's count and scores.
     ignore_warnings
         The codes of warnings that you expect about this script.

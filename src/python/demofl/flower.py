@@ -20,6 +20,8 @@ from ._flower.proximal import PROXIMAL_KEYS, watching_proximal
 from ._flower.values import for_client, from_client, named_arrays, shapes_of, translate_metrics
 from ._hooks import Lifetime
 from ._serving.figures import count_of, figures_of, update_of
+from ._serving.snapshots import modules_in
+from ._torch.opacus import private_steps_only
 from ._vectors import sha256_of
 from ._warnings import warn, warn_without_raising
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
@@ -106,7 +108,8 @@ class FlowerTrainer:
         layers = OwnLayers(self._client_object) if plan.index > 1 and not self._has_trained else None
         self._has_trained = True
         arrays = for_client(parameters, self._initial)
-        reply = _call(self._client.train, arrays, plan, self._train_config)
+        with private_steps_only(modules_in(self._client_object)):
+            reply = _call(self._client.train, arrays, plan, self._train_config)
         trained = from_client(reply.arrays, arrays)
         examples = count_of(reply.examples, least=0)
         if layers is not None and (lost := layers.beside(trained, changed=True)):
@@ -133,6 +136,9 @@ class FlowerTrainer:
     def load_party_state(self, state: Any) -> None:
         """Continues from another trainer's :meth:`party_state`."""
         self._client.load_state(state)
+
+    def _note_resume(self) -> None:
+        self._has_trained = True
 
     def save_start(self, path: str) -> None:
         """Writes the initial model as a job's ``start:`` file."""

@@ -45,7 +45,8 @@ def run(
     folder
         The run folder; by default a new one under ``runs``.
     resume
-        Continue the run in ``folder`` after its last committed round.
+        Continue the run in ``folder`` after its last committed round. The trainers get back their ``party_state()``, and Flower client
+        objects and a strategy the attributes that rounds have changed. These are stored with pickle, so resume only a folder that you trust.
     progress
         Print a progress bar and the metrics of each round, numbered as in :attr:`Result.history`.
     callbacks
@@ -65,7 +66,8 @@ def run(
     evaluate
         A function ``evaluate(model)`` that gets the global model's arrays after each training round, and returns a dict of numbers for
         the history. It replaces the server's evaluation. True or False is the job key. Its names must differ from those that the
-        parties report, such as ``train_loss``.
+        parties report, such as ``train_loss``. The server never sees these numbers, so ``best_by`` cannot name one of them, and early
+        stopping is refused unless ``best_by`` names a metric of the parties.
     strategy
         A :class:`Strategy`, which computes each next model in this process; or the address of one.
     trainer
@@ -92,7 +94,7 @@ def run(
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
     Persistent ``DataLoader`` workers are seeded only once, and after three aborts in a row a round draws other parties.
 
-    With ``trainer=``, party 0's trainer supplies the start model and receives the final one. The run warns if a party's tensors,
+    With ``trainer=``, party 0's trainer supplies the start model and receives the final one. The run fails if a party's tensors,
     ``Subset`` or scikit-learn rows differ between calls; it cannot compare other data. Concurrent trainers may share a PyTorch module, but
     nothing else that training changes. After an abort or a resume, a party may train twice with the same ``plan.index``, and a class
     with ``party_state()`` must then return to its earlier state.
@@ -153,7 +155,7 @@ def run(
             track_models(host, keys.get("start"), path)
             result = run_program(command, host, experiment, path, accept_failures, all_parties.labels())
 
-            experiment.warn_of_selection(result.report.get("job", {}), "best-by" in keys)
+            experiment.check_selection(result.report.get("job", {}), "best-by" in keys)
             all_parties.finish(result)
             load_final_model(host, result)
         result._take(issued, is_local=True)

@@ -17,7 +17,7 @@ _LABELS = ("labels", "label", "targets", "target", "y")
 
 
 def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = None, seed: int = 1) -> List[Any]:
-    """One part of ``dataset`` for each party. Every example is in exactly one part, and no part is empty.
+    """One part of ``dataset`` for each party. Every example is in exactly one part, no part is empty, and each is in a random order.
 
     dataset
         A PyTorch ``Dataset``, whose parts are ``Subset`` views; a pandas or Polars frame; a Hugging Face dataset; an array or tensor; a
@@ -28,7 +28,7 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
         Each example's class, or the name of a column. By default the dataset's ``targets``, the last column of a frame, the last array of
         a tuple, or each example's last item or ``label``.
     seed
-        With the same labels, scheme and seed, the parts are those of a job that splits a built-in dataset.
+        With the same labels, scheme and seed, the parts have the same examples as those of a job that splits a built-in dataset.
     """
     kind, argument = _parse(scheme)
     parties = operator.index(parties)
@@ -49,7 +49,9 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
     else:
         classes = _classes(_labels_of(dataset, labels), order)
         shares = {"shards": _shards, "dirichlet": _dirichlet, "dirichlet-equal": _equal}[kind](classes, parties, argument, random)
-    return [_take(dataset, rows) for rows in shares]
+    # The schemes deal the examples class by class, and a party may hold out the end of its part.
+    position_of = {row: position for position, row in enumerate(order)}
+    return [_take(dataset, sorted(rows, key=position_of.__getitem__)) for rows in shares]
 
 
 def _parse(scheme: str) -> Tuple[str, float]:

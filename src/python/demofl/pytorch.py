@@ -24,7 +24,7 @@ from ._torch.local import LocalState
 from ._torch.loop import Loop
 from ._torch.modes import Modes
 from ._torch.objective import Metric, Objective, right_answers
-from ._torch.opacus import require_private_optimizer, watch_steps
+from ._torch.opacus import private_steps_only
 from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
@@ -73,8 +73,8 @@ class PyTorchTrainer:
     optimizer
         Makes a round's optimizer from the parameters and the plan; :func:`sgd` by default. Its state does not outlive the round.
         A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the job's ``lr``, and its ``momentum`` and
-        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence. A module of Opacus is refused with one of
-        PyTorch's own optimizers, so give it a function that makes a ``DPOptimizer``.
+        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence. A module of Opacus is refused with any
+        optimizer but a ``DPOptimizer``, so give it a function that makes one.
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
         they are those of the last training epoch. With class weights or ``ignore_index`` in PyTorch's cross-entropy or NLL, a party's
@@ -92,6 +92,7 @@ class PyTorchTrainer:
         ``schedule(plan)`` gives the round's learning rate.
     steps
         The optimiser steps of a round, in place of the job's ``epochs``. The data is reshuffled whenever it runs out, and may be endless.
+        A ``DataLoader`` that does not shuffle is refused if a round does not reach its end.
     max_grad_norm
         Clips each step's gradient to this L2 norm. This is no differential privacy.
     scheduler
@@ -111,7 +112,8 @@ class PyTorchTrainer:
         The class names in the order of their numbers, or a dict of numbers by name. By default they are the dataset's ``class_to_idx``,
         ``classes`` or Hugging Face ``ClassLabel``, unless the output layer is ``local``. :meth:`save_start` writes them for the server
         and all parties, or only their hash if the output layer has another size. A trainer refuses a job that numbers a class differently,
-        and warns of other differences. With False, nothing is written or compared.
+        or has another name for a number. Under an epsilon, names from the dataset only give a warning, because a refusal would tell the
+        server about them. With False, nothing is written or compared.
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward
@@ -220,7 +222,7 @@ class PyTorchTrainer:
             selection, own = self._load(parameters)
             validation = None if self._holdout is None else self._validate(self._holdout, plan)
             shared = [parameter for name, parameter in selection.state.parameters.items() if name not in selection.local]
-            with selection.guard_absent(own), watch_steps(self.model):
+            with selection.guard_absent(own), private_steps_only([self.model]):
                 seen, count = self._fit(shared, plan, measure=validation is None)
             state = ModuleState(self.model)
             arrays = [array.copy() if name in selection.local else state.trained(name, array) for name, array in own.items()]
@@ -362,7 +364,6 @@ class PyTorchTrainer:
 
     def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
         optimizer = self._optimizer(self.model.parameters(), plan)
-        require_private_optimizer(optimizer)
         return self._loop.train(self._dataset, optimizer, shared, plan, self._steps, measure)
 
     def _measure(self, holdout: Source, plan: Plan) -> Evaluation:

@@ -96,7 +96,10 @@ class Result:
         return {uncompiled(name): importlib.import_module("torch").tensor(array) for name, array in arrays.items()}
 
     def save_adapter(self, model: Any, folder: PathLike, *, best: bool = False) -> None:
-        """Loads the final or the best tensors into a PEFT model like the parties', and saves it for ``PeftModel.from_pretrained``."""
+        """Loads the final or the best tensors into a PEFT model like the parties', and saves it for ``PeftModel.from_pretrained``.
+
+        Raises ValueError if the result has trained tensors of the base model, which an adapter cannot hold.
+        """
         from ._torch.peft import save_adapter
         save_adapter(model, self._tensors(best), str(path_of(folder)))
 

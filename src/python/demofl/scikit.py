@@ -27,7 +27,8 @@ _SHARES = "class_shares"
 class SklearnTrainer:
     """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n).
 
-    Features must be dense and finite. The columns of DataFrames match by name, and those of arrays by position.
+    Features must be dense and finite. The columns of DataFrames match by name, and those of arrays by position. A trainer with a
+    DataFrame refuses a start file that names no columns, and any trainer one that was written with another penalty, loss or activation.
 
     ``LogisticRegression``, ``LinearRegression``, ``Ridge``, ``Lasso`` and ``ElasticNet`` converge to the fit on the pooled data, by one
     Newton step in each round. Above 1,000 coefficients, L-BFGS takes over and needs more rounds. They warn of a job that sets ``epochs``,
@@ -88,9 +89,9 @@ class SklearnTrainer:
         except ValueError as error:
             raise JobRefused(str(error)) from None
         if self._data.columns and columns_of(tensors) is None:
-            warn(
-                "start-columns-unnamed", "",
-                "the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
+            raise JobRefused(
+                "the start file names no columns, so those of this party's DataFrame cannot be matched; write it with a trainer that has "
+                "a DataFrame, or pass features.to_numpy() to match them by position")
         shapes = {**{name: values.shape for name, values in self._start.items()}, **column_tensors(columns_of(tensors))}
         if not CallKind.of_job(job).trains:
             return {**shapes, **{name: shape for name, shape in self._state.items() if name in job.tensors}}
@@ -177,7 +178,7 @@ class SklearnTrainer:
 
     def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
         """For a start file that is written from the user's arrays."""
-        return _classes.with_classes({}, _classes.given(self._classes))
+        return _classes.with_classes({"frozen_fingerprint": fingerprint.text_of(self._original)}, _classes.given(self._classes))
 
     def _take_keys(self, keys: Iterable[str]) -> None:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""

@@ -201,8 +201,8 @@ class Trainer(Protocol):
     One that supports differential privacy per record has ``clipped_gradients(parameters, plan)``, which returns a :class:`GradientSum`.
 
     One with state from round to round has ``party_state()``, which returns that state or None, and ``load_party_state(state)``. Each job
-    then begins from the trainer's initial state, unless it starts from an earlier job's result. In a :func:`run` with ``trainer=`` or
-    ``executor=``, the state is pickled.
+    then begins from the trainer's initial state, unless it starts from an earlier job's result. A :func:`run` pickles the state into its
+    folder after each round, for a resume.
 
     A service with ``--time-slice`` interleaves the jobs of such a trainer. An attribute ``takes_turns`` overrides that: set it to True on
     a trainer without state, and to False on one whose state is elsewhere, such as in global variables.

@@ -16,7 +16,7 @@ public sealed class DataSplitTests : FolderTests
             "split", spec, "--parties", "3", "--scheme", scheme, "--seed", "5", "--format", format, "--out", Folder["parts"]);
 
         var whole = Datasets.Load(spec).Train;
-        var expected = Partitioner.Split(whole, scheme, 3, 5);
+        var expected = Partitioner.SplitShuffled(whole, scheme, 3, 5);
         var parties = facts["parties"]!.AsArray().Select(party => party!.AsObject()).ToArray();
         Assert.Equal(["party-01", "party-02", "party-03"], parties.Select(party => party.Text("name")));
         Assert.Equal(60, parties.Sum(party => party.Number("examples")));

@@ -27,6 +27,7 @@ public sealed class PartitionTests
 
         string parts = await Interpreter.RunAsync(["-c", Script, .. schemes]).SucceededAsync();
 
-        Assert.Equal(schemes.Select(scheme => Partitioner.Split(data, scheme, 23, 9)), JsonSerializer.Deserialize<int[][][]>(parts)!);
+        var expected = schemes.Select(scheme => Partitioner.SplitShuffled(data, scheme, 23, 9));
+        Assert.Equal(expected, JsonSerializer.Deserialize<int[][][]>(parts)!);
     }
 }

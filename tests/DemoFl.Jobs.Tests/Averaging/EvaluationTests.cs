@@ -60,14 +60,12 @@ public sealed class EvaluationTests
         Assert.DoesNotContain("accuracy", MetricText.OfRound(Assert.Single(federation.Reports.All)), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(2, "metrics=dice")]
-    [InlineData(3, "metrics=f1")]
-    public async Task Run_FewerValidatorsThanKMin_RevealsNoEvaluationAndSucceeds(int validators, string metrics)
+    [Fact]
+    public async Task Run_FewerValidatorsThanKMin_RevealsNoEvaluationAndSucceeds()
     {
-        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", "evaluate-every=1", metrics));
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", "evaluate-every=1", "metrics=dice"));
 
-        var report = await RunAsync(federation, MetricSource.Training, validators);
+        var report = await RunAsync(federation, MetricSource.Training, validators: 2);
 
         Assert.Equal((2, 0), (report.Rounds.Count, report.Evaluations.Count));
         Assert.EndsWith("the parties did not evaluate the final model", report.Reason, StringComparison.Ordinal);

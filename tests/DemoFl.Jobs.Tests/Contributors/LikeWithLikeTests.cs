@@ -119,14 +119,14 @@ public sealed class LikeWithLikeTests
     }
 
     [Theory]
-    [InlineData(80, "accuracy-unit-ambiguous")]
-    [InlineData(0.8)]
-    public async Task Run_OneSiteReportsPercent_Warns(double accuracy, params string[] codes)
+    [InlineData(80, null, "accuracy-unit-ambiguous")]
+    [InlineData(0.8, 0.6)]
+    public async Task Run_OneSiteReportsPercent_HasNoAccuracy(double accuracy, double? mean, params string[] codes)
     {
         var report = await RunAsync(3, site => new Site(0) { Accuracy = site == 0 ? accuracy : 0.5 });
 
         Assert.Equal(codes, WarningsOf(report));
-        Assert.Equal((accuracy + 1) / 3, report.Evaluations[^1].Accuracy!.Value, 1e-6);
+        Assert.Equal(mean, report.Evaluations[^1].Accuracy is { } found ? Math.Round(found, 6) : null);
     }
 
     [Fact]

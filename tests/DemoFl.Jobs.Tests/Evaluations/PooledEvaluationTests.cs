@@ -93,32 +93,26 @@ public sealed class PooledEvaluationTests
     }
 
     [Theory]
-    [InlineData(0.9, false, 1.6, 2.0, 0.015, true)]
-    [InlineData(0.9, true, 80, 70, 0.8, false)]
-    [InlineData(0.009, false, 0.016, 0.02, 0.015, false)]
-    [InlineData(0, false, 80, 70, 0.5, false)]
-    public async Task Accuracy_InPercentAtSomeSites_HasOneUnit(
-        double first,
-        bool isCount,
-        double second,
-        double third,
-        double mean,
-        bool warns
-    )
+    [InlineData(0.9, true, 80, 70, 0.8)]
+    [InlineData(0.009, false, 0.016, 0.02, 0.015)]
+    [InlineData(0, false, 80, 70, 0.5)]
+    public async Task Accuracy_InPercentAtSomeSites_HasOneUnit(double first, bool isCount, double second, double third, double mean)
     {
         _state = _state with { HasRemarks = true };
         await RunAsync([WithAccuracy(first, isCount), WithAccuracy(second, false), WithAccuracy(third, false)]);
 
         Assert.Equal(mean, (double)RowOf("accuracy")[3]!, 1e-9);
         Assert.Equal(mean, BySite.Where(row => row is [not "All sites", "accuracy", ..]).Average(row => (double)row[2]!), 1e-4);
-        Assert.Equal(warns, Result.Diagnostics.Any(found => found.Is(EvaluationCodes.AccuracyUnitAmbiguous)));
+        Assert.Empty(Result.Diagnostics);
+    }
 
-        static SiteResult WithAccuracy(double accuracy, bool isFraction)
-        {
-            var result = ResultOf(Drawn(1)) with { Unit = AccuracyUnits.Of(200 * accuracy, 200, isFraction) };
-            result.Figures[SiteResult.Accuracy] = new(200 * accuracy, 200);
-            return result;
-        }
+    [Fact]
+    public async Task Accuracy_InPercentBesideAnUnstatedUnit_IsRefused()
+    {
+        _state = _state with { HasRemarks = true };
+        var end = await RunAsync([WithAccuracy(0.9, false), WithAccuracy(80, false), WithAccuracy(70, false)]);
+
+        Assert.Contains("report a fraction from 0 to 1", end.Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -229,6 +223,13 @@ public sealed class PooledEvaluationTests
     {
         var random = new Random(seed);
         return [.. Enumerable.Range(0, 200).Select(i => ((uint)i % 2, (i % 2) + (3 * random.NextDouble()) - 2))];
+    }
+
+    private static SiteResult WithAccuracy(double accuracy, bool isFraction)
+    {
+        var result = ResultOf(Drawn(1)) with { Unit = AccuracyUnits.Of(200 * accuracy, 200, isFraction) };
+        result.Figures[SiteResult.Accuracy] = new(200 * accuracy, 200);
+        return result;
     }
 
     private static SiteResult ResultOf((uint Label, double Score)[] examples) =>

@@ -50,7 +50,7 @@ internal static class DataSplit
         NewFolder.RequireFree(folder);
 
         var (set, format) = options.Load(parsed, spec);
-        var shares = Partitioner.Split(set.Train, scheme, parties, seed).Select(
+        var shares = Partitioner.SplitShuffled(set.Train, scheme, parties, seed).Select(
             (indices, i) => (Name: NameOf(i, parties), Data: format.Share(set.Train, indices))).ToArray();
         var facts = new JsonObject
         {

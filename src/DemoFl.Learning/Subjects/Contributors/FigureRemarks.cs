@@ -8,6 +8,9 @@ namespace DemoFl.Learning;
 /// <param name="UpToOne">Those with an accuracy above 0 and at most 1.</param>
 internal readonly record struct FigureRemarks(long WithUntrainedLocal, long InPercent, long UpToOne)
 {
+    /// <summary>Whether the accuracies may be in different units. The round then has no accuracy.</summary>
+    public bool MixesUnits => InPercent > 0 && UpToOne > 0;
+
     public IEnumerable<Diagnostic> Diagnostics(CoordinatorRules rules, RoundSpec spec, int parties)
     {
         bool isLast = spec.Details!.Index >= spec.Details.Rounds;
@@ -16,13 +19,16 @@ internal readonly record struct FigureRemarks(long WithUntrainedLocal, long InPe
             yield return OfUntrained(rules, spec, parties, isLast);
         }
 
-        // With many classes, an accuracy in percent begins around 1. That matters only if a decision rests on it.
-        if (InPercent > 0 && UpToOne > 0 && (isLast || rules.StopsEarly))
+        if (MixesUnits)
         {
-            yield return EvaluationCodes.AccuracyUnitAmbiguous.Of(
-                $"in {spec.InWords()}, {InPercent} parties report an accuracy in percent and {UpToOne} one of at most 1. If that is a "
-                    + "fraction, their mean is wrong. Let all trainers report a fraction from 0 to 1"
+            var mixed = EvaluationCodes.AccuracyUnitAmbiguous.Of(
+                $"{spec.InWords()} has no accuracy, because {InPercent} parties report it in percent and {UpToOne} a value of at most 1, "
+                    + "which may be a fraction. Let all trainers report a fraction from 0 to 1"
             );
+
+            // With many classes, an accuracy in percent begins around 1. That matters only if a decision rests on it.
+            bool matters = isLast || rules.StopsEarly || rules.Options is { ComparesModels: true };
+            yield return matters ? mixed : mixed with { Subject = "early", Severity = DiagnosticSeverity.Note };
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed class MetricContributors
     private readonly List<int> _shown = [];
 
     /// <summary>Reads a round's marks. After an overflow they are random, like the counters that hold them.</summary>
-    public MetricContributors(CoordinatorRules rules, RoundSpec spec, RoundSum sum)
+    public MetricContributors(CoordinatorRules rules, RoundSpec spec, RoundSum sum, TrainingHistory? history = null)
     {
         Sum = sum;
         if (spec.Details?.Contributors is not { } asked || sum.Lanes is null)
@@ -21,6 +21,7 @@ internal sealed class MetricContributors
         Sum = sum with { Lanes = new RingVector(RingWidth.Bits64, sum.Lanes.Length) };
         Sum.Lanes.Add(sum.Lanes);
         var lanes = TrainingLanes.Of(spec, Sum);
+        var ofTraining = history?.TrainingMetrics ?? default;
 
         // An earlier node's trainer may report a figure that all counted parties lack.
         bool hasUncounted =
@@ -49,11 +50,12 @@ internal sealed class MetricContributors
 
             // An untrained model can leave a party without a correct answer, or a metric without a case.
             bool isCertain = figure == TrainingLanes.LossFigure || isEvaluation || spec.Details.Index >= spec.Details.Rounds;
+            bool isKnownFromTraining = isEvaluation && ofTraining.Contains(NameOf(figure, spec));
             if (isReported)
             {
                 _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && contributors > 0 && isCertain, hasUncounted));
             }
-            else if (isNamed && lacking == sum.Parties && areMetricsDue)
+            else if (isNamed && lacking == sum.Parties && areMetricsDue && !isKnownFromTraining)
             {
                 _diagnostics.Add(ExplainAbsent(NameOf(figure, spec), isCertain));
             }
@@ -73,7 +75,13 @@ internal sealed class MetricContributors
             }
         }
 
-        _diagnostics.AddRange(lanes.Remarks.Diagnostics(rules, spec, sum.Parties));
+        var remarks = lanes.Remarks;
+        _diagnostics.AddRange(remarks.Diagnostics(rules, spec, sum.Parties));
+        if (remarks.MixesUnits)
+        {
+            lanes.Erase(TrainingLanes.AccuracyFigure);
+        }
+
         lanes.EraseMarks();
         if (asked.Withheld.Count > 0)
         {
@@ -111,9 +119,13 @@ internal sealed class MetricContributors
         // An evaluation round has just measured the model that this round would validate.
         bool isMeasured = state.History is { IsEvaluation: true, ValidatesInPart: true };
         var all = Enumerable.Range(0, TrainingLanes.FirstMetricFigure + details.Metrics.Count);
+
+        // Parties that report a named metric in training may lack it in an evaluation, which therefore counts them anew.
+        bool isEvaluation = details.Purpose == RoundPurpose.Evaluation;
+        var shown = state.ShownFigures.Where(figure => !isEvaluation || figure < TrainingLanes.FirstMetricFigure);
         var count = new ContributorCount
         {
-            Shown = state.ShownFigures,
+            Shown = new(shown),
             Withheld = isMeasured ? new(all) : default,
             HasRemarks = true,
         };

@@ -14,6 +14,9 @@ namespace DemoFl.Learning;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rules, TimeSpan patience) : IRoundSubject
 {
+    private const string NoEvaluation =
+        "under group-median the trainers' separate evaluation is never called, because a party answers only with its group";
+
     private static readonly AggregationRule Median = new(RuleKind.Median, 0);
 
     /// <summary>The model's tensors, to report which of them were clipped; or null.</summary>
@@ -27,6 +30,16 @@ public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rul
     {
         var current = GroupedState.Of(state);
         var next = training.Next(current.Training);
+        if (AfterSkippedEvaluation(next) is { } skipped)
+        {
+            if (rules.Options is { ComparesModels: true })
+            {
+                return new NextStep.End(false, $"{NoEvaluation}. Leave best-by out, and compare the checkpoints with the task evaluate");
+            }
+
+            next = skipped;
+        }
+
         if (next is not NextStep.Ask { Question: TrainingQuestion { Stage: TrainingStage.Training } question })
         {
             return next;
@@ -80,6 +93,10 @@ public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rul
         var current = GroupedState.Of(state);
         return current.Means.IsEmpty ? training.Show(current.Training) : new SubjectReport();
     }
+
+    /// <summary>The step that follows if this one is an evaluation round, which would sum over all groups; otherwise null.</summary>
+    private static NextStep? AfterSkippedEvaluation(NextStep next) =>
+        next is NextStep.Ask { Question: TrainingQuestion { IfSkipped: { } skipped } } ? skipped : null;
 
     private static GroupedState After(
         GroupedState before,
@@ -153,9 +170,18 @@ public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rul
             Median.Of([.. means.Select(m => m.Vector)]),
             [.. means.Select(m => m.Lanes)],
             round.Encoding.MaxSampleCount
-        );
+        )
+        {
+            UnheardValidators = TrainingLanes.Of(round, sum).UnheardValidators,
+        };
         var step = training.Take(current.Training, round, new RoundSum(round.Participants.Length, null, null, [median]));
         var after = (TrainingState)step.State;
+        if (AfterSkippedEvaluation(training.Next(after)) is NextStep.End)
+        {
+            var skipped = EvaluationCodes.EvaluationSkipped.Of($"{NoEvaluation}. Measure the final model with the task evaluate");
+            step = step with { Diagnostics = [.. step.Diagnostics, skipped] };
+        }
+
         return step with
         {
             State = After(current, after, groups with { Steps = after.CommittedRounds }, ImmutableDictionary<int, OpenUpdate?>.Empty),

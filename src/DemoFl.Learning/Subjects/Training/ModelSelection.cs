@@ -14,7 +14,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
 
     private bool ServerRanks => heldOut is not null && rules.Options is not { RanksByNamedMetric: true };
 
-    private bool EvaluatesBetweenRounds => rules.Options is { EvaluateEvery: > 0 } || TrainingSchedule.EvaluatesInPlaceOfSamples(rules);
+    private bool EvaluatesBetweenRounds => TrainingSchedule.EvaluatesBetweenRounds(rules);
 
     /// <summary>The metrics to compare with the job's targets, and the history, after a training round.</summary>
     public (Judgement? Metrics, TrainingHistory History) AfterTraining(
@@ -39,6 +39,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
             IsFinal = false,
             IsLbfgs = spec.Details is { IsGradient: true },
             Measured = null,
+            TrainingMetrics = RevealedSoFar(earlier, totals),
         };
         int index = before.ProgressUnder(rules).Done + 1;
         if (TrainingLanes.Of(spec, contributors.Sum).MixesFigures)
@@ -49,7 +50,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         Judgement? metrics = null;
         if (heldOut is null)
         {
-            metrics = Judgement.OfParties(totals);
+            metrics = TrainingSchedule.AwaitsEvaluation(rules, history) ? null : Judgement.OfParties(totals);
         }
         else if (rules.StopsEarly)
         {
@@ -70,11 +71,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         if (IsSample(spec, history))
         {
             // A sample's figures do not count towards patience, and choose the best model only until all parties have evaluated one.
-            if (history.CanValidate && EvaluatesBetweenRounds)
-            {
-                metrics = heldOut is null ? null : metrics;
-            }
-            else
+            if (!TrainingSchedule.AwaitsEvaluation(rules, history))
             {
                 Diagnostics.AddRange(RankingFindings.OfSample(rules, spec, history, heldOut is null ? metrics : null));
             }
@@ -82,7 +79,9 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
             return (metrics, history with { Measured = measured with { IsValidation = false } });
         }
 
-        bool awaitsValidation = history is { CanValidate: true, ValidatesInTraining: false };
+        // A metric that the first evaluation round has not ranked is one that only training reports.
+        bool isPastEvaluation = rules.Options is { RanksByNamedMetric: true } options && index > Math.Max(1, options.EvaluateEvery);
+        bool awaitsValidation = history is { CanValidate: true, ValidatesInTraining: false } && !isPastEvaluation;
         int ranked = isOfReceived ? index - 1 : index;
         return (metrics, awaitsValidation ? history : Ranked(history, measured, ranked, spec, contributors.Sum, totals));
     }
@@ -133,6 +132,12 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     private static ulong DigestOf(IEnumerable<NodeId>? parties) =>
         parties?.Aggregate(0UL, (digest, party) => digest ^ BinaryPrimitives.ReadUInt64LittleEndian(party.Value.ToArray())) ?? 0;
 
+    private static ValueList<string> RevealedSoFar(TrainingHistory earlier, RoundTotals totals)
+    {
+        var revealed = totals.Metrics.Where(metric => metric.Count > 0 || earlier.TrainingMetrics.Contains(metric.Name));
+        return new(revealed.Select(metric => metric.Name));
+    }
+
     /// <summary>A fraction can round up to all parties. That matters only if there are no evaluation rounds to rely on.</summary>
     private bool IsSample(RoundSpec spec, TrainingHistory history) =>
         rules.Fraction < 1 && (spec.Participants.Length < rules.MinimumNodes || history.CanValidate);
@@ -167,7 +172,8 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     {
         var lanes = TrainingLanes.Of(spec, contributors.Sum);
         int parties = contributors.Sum.Parties;
-        int validators = (int)Math.Min(lanes.PartiesWithValidationData, parties);
+        long claimed = contributors.Sum.Answers is [AggregatedStep step] ? step.UnheardValidators : lanes.PartiesWithValidationData;
+        int validators = (int)Math.Min(claimed, parties);
         if (validators > 0)
         {
             history = history with
@@ -184,13 +190,17 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         }
 
         bool allValidate = totals.Source == MetricSource.Validation;
-        bool needsMore = rules.Fraction < 1 || rules.Target is not null || totals.Metrics.Any(metric => metric.Count == 0);
+        bool needsMore = rules.Fraction < 1 || rules.Target is not null || totals.Metrics.Any(IsAwaited);
         return history with
         {
             ValidatesInTraining = allValidate,
             ValidatesInPart = allValidate ? needsMore && EvaluatesBetweenRounds : lanes.HasValidation,
         };
     }
+
+    /// <summary>Whether a training round lacks a metric that an evaluation round may have, and that the job needs of each model.</summary>
+    private bool IsAwaited(MetricSum metric) =>
+        metric.Count == 0 && rules.Options is { } options && (options.EvaluateEvery > 0 || options.BestBy == metric.Name);
 
     private Judgement Scored(Judgement quality, ValueList<MetricSum> metrics = default) =>
         rules.Options?.Scored(quality, metrics) ?? quality;

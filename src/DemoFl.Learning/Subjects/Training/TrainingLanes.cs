@@ -36,6 +36,9 @@ internal sealed partial class TrainingLanes(RoundSpec spec, RingVector lanes)
     /// <summary>Whether any party has validated the model that it received.</summary>
     public bool HasValidation => IsDetailed && Words[InValidation] > 0 && Words[InTraining] < Words[Evaluated];
 
+    /// <summary>The number of parties with validation data, unless they use it in training rounds.</summary>
+    public long UnheardValidators => HasValidation ? 0 : PartiesWithValidationData;
+
     /// <summary>Whether some parties have measured the model that they received, and others on other data or while they trained.</summary>
     public bool MixesFigures
     {

@@ -176,12 +176,6 @@ public sealed class TrainingParty(
             return WithoutValidationData(spec);
         }
 
-        var reported = result.Metrics.Select(metric => metric.Name);
-        if (spec.Details!.Metrics.Except(reported).FirstOrDefault() is { } missing)
-        {
-            throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");
-        }
-
         return EvaluationAnswer(spec, result with { SampleCount = 0 }, hasValidationData: true);
     }
 

@@ -188,7 +188,7 @@ class AppCaller:
             warn_without_raising(
                 "local-state-missing", "context.state",
                 f"the Flower client first trains in round {index}, so its context.state started empty; if it has trained before, that "
-                "state was lost, because it is kept in memory only", usual_with="fraction")
+                "state was lost, because only a local run stores it", usual_with="fraction")
         return reply
 
     def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:

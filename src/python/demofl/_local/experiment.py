@@ -13,7 +13,6 @@ from .._command.history import TESTED, Listener, checkpoint_of
 from .._command.program import Event
 from .._command.progress import Progress
 from .._serving.seeding import GENERATORS
-from .._warnings import warn
 from ..errors import Error
 from ..results import Result
 from ..trainer import Parameters
@@ -40,7 +39,7 @@ class Experiment(Progress):
         self._older: Optional[int] = None
         self._own_names: Set[str] = set()
         self.keys: Mapping[str, Any] = {}
-        """The job's keys, unless a job file has some. They allow a warning after the first round."""
+        """The job's keys, unless a job file has some. They allow a refusal after the first round."""
 
     def options(self, given: Mapping[str, Any]) -> Dict[str, Any]:
         """The program's options. The server does not wait for this process, which therefore deletes the checkpoints that it has read."""
@@ -60,8 +59,8 @@ class Experiment(Progress):
                 if step > 0 and step not in tested:
                     self._test(self._evaluate, step, checkpoint)
 
-    def warn_of_selection(self, job: Mapping[str, Any], names_best_by: bool) -> None:
-        """Warns if the job's settings seem to select a model by the results of ``evaluate``, which the server never sees."""
+    def check_selection(self, job: Mapping[str, Any], names_best_by: bool) -> None:
+        """Raises ValueError if the job's settings seem to select a model by the results of ``evaluate``, which the server never sees."""
         if self._evaluate is None:
             return
         metric = job.get("best-by", "accuracy").rpartition(":")[2]
@@ -70,11 +69,10 @@ class Experiment(Progress):
         else:
             keys = [key.replace("-", "_") for key in ("patience", "stop-accuracy", "stop-loss") if float(job.get(key, 0))]
         if keys:
-            warn(
-                "selection-ignores-evaluate", keys[0],
-                f"{keys[0]} and result.best follow the parties' own figures, and not those of the function evaluate=. If you mean that, "
-                "name the parties' metric in best_by, and give the function's metrics other names. Otherwise pick a round from "
-                "result.history, with options={'keep_checkpoints': 'all'}.")
+            raise ValueError(
+                f"{keys[0]} would follow the parties' own figures, because the server never sees those of the function evaluate=. If you "
+                "mean that, name the parties' metric in best_by, and give the function's metrics other names. Otherwise leave "
+                f"{keys[0]} out, and pick a round from result.history, with options={{'keep_checkpoints': 'all'}}")
 
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
         self._require_own_columns()
@@ -83,7 +81,7 @@ class Experiment(Progress):
         checkpoint = self._folder / checkpoint_of(event) if self._advance(event) else None
         if checkpoint is not None and self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
             added.setdefault(self._done, {}).update(tested)
-            self.warn_of_selection(self.keys, "best-by" in self.keys)
+            self.check_selection(self.keys, "best-by" in self.keys)
         self._draw(event, added, checkpoint is not None)
         self._call([callback for callback in self._callbacks if not any(callback is other for other in self._model_callbacks)], added)
         if checkpoint is not None:

@@ -67,12 +67,11 @@ class LocalHost(Host):
         self.callback(self._release, services.values(), self.trainers, self.held)
         return self._serve(Router(services), threads)
 
-    def offer_strategy(self, strategy: Any, resumes: bool = False) -> str:
+    def offer_strategy(self, strategy: Any, folder: Path, has_stepped: bool) -> str:
         """The address for the job key ``strategy``. An exception in its step always ends the run."""
         if isinstance(strategy, type) or not callable(getattr(strategy, "step", None)):
             raise TypeError(f"strategy= takes an object with step(model, mean, round), or an address, not a {type(strategy).__name__}")
-        if resumes:
-            strategy = ResumedStrategy(strategy, self.warnings)
+        strategy = ResumedStrategy(strategy, folder, has_stepped)
         return self.enter_context(_listen(_HostedStrategy(strategy, self._strategy_failures.append), self._address())).address
 
     @contextlib.contextmanager

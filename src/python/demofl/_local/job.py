@@ -22,7 +22,8 @@ def complete_job(job: JobLike, given: Dict[str, Any], host: LocalHost, folder: P
     if "data" in keys:
         keys["data"] = host.table(keys["data"])
     if not isinstance(keys.get("strategy", ""), str):
-        keys["strategy"] = host.offer_strategy(keys["strategy"], resume)
+        has_stepped = resume and (folder / "report.json").exists() and any(step > 0 for step in Result(folder)._checkpoints())
+        keys["strategy"] = host.offer_strategy(keys["strategy"], folder, has_stepped)
     lacks_model = "start" not in keys and keys.get("model", "external") == "external"
     if trainer is not None and lacks_model and settings.takes_start(job, given) and not has_begun(folder):
         _save_default_start(trainer, job, folder)

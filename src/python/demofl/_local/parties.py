@@ -13,9 +13,10 @@ from pathlib import Path
 from typing import Any, Callable, Dict, Iterable, List, Mapping, Sequence, Union
 
 from .._command.settings import is_path
-from .._hooks import HasLocalTensors, KeepsState, TakesKeys, model_of, supports
+from .._hooks import HasLocalTensors, KeepsState, TakesKeys, model_of, needs_state_file, supports
 from .._serving.hosting import as_trainer, is_table
 from .._serving.job_states import JobStates
+from .._serving.resumed_party import ResumedParty
 from ..results import Result
 from .host import LocalHost
 
@@ -143,6 +144,10 @@ class ListedParties(Parties):
                 if resume:
                     JobStates.of(trainer).expect_file(trainer)
                 trainer.keep_state(str(folder / "local" / f"{party.name}.pt"), resume)
+            if needs_state_file(trainer):
+                states = JobStates.of(trainer)
+                afterwards.callback(setattr, states, "in_folder", None)
+                states.in_folder = ResumedParty(folder / "local" / party.name, resume)
 
     def tell_keys(self, keys: Iterable[str], afterwards: contextlib.ExitStack) -> None:
         for party in self._with_trainer:

@@ -1,38 +1,62 @@
-"""Warns if a resumed run's strategy has lost its state."""
+"""Stores the attributes that a strategy's steps change, and gives them back when the run is resumed."""
 
 from __future__ import annotations
 
+import pickle
+from pathlib import Path
 from typing import Any, Mapping, Set
 
 import numpy as np
 
-from .._warnings import JobWarnings, sent_to, warn
+from .._serving.round_states import RoundStates
+from .._serving.snapshots import Attributes
+from .._serving.stored_attributes import StoredAttributes
+from .._user_code.state_file import dumps
+from .._vectors import sha256_of
 from ..strategy import Round, Strategy
 from ..trainer import Parameters
 
 
 class ResumedStrategy:
-    """Watches the first step. An attribute that only then gets its values, such as a momentum, would have had them before."""
+    """``has_stepped`` says that the run in ``folder`` has committed a step."""
 
-    def __init__(self, strategy: Strategy, warnings: JobWarnings) -> None:
+    def __init__(self, strategy: Strategy, folder: Path, has_stepped: bool) -> None:
         self._strategy = strategy
-        self._warnings = warnings
-        self._has_stepped = False
+        self._states = RoundStates(folder / "local" / "_strategy")  # no party has this name
+        self._attributes = Attributes(strategy, has_inner=True)
+        self._awaits_state = has_stepped
 
     def step(self, model: Parameters, mean: Parameters, round: Round) -> Mapping[str, np.ndarray]:
-        may_have_lost = not self._has_stepped and round.number > 1 and not round.memory
-        self._has_stepped = True
-        if not may_have_lost:
-            return self._strategy.step(model, mean, round)
-        before = _filled_attributes(self._strategy)
-        result = self._strategy.step(model, mean, round)
-        if lost := sorted(_filled_attributes(self._strategy) - before):
-            with sent_to(self._warnings.add):
-                warn(
-                    "strategy-state-lost", ", ".join(lost),
-                    f"The run has resumed without the strategy's earlier values of {', '.join(map(repr, lost))}. "
-                    "Keep such state in round.memory, or restore it before you resume.")
+        received = sha256_of(model)
+        with self._attributes.watching(lambda: self._strategy):
+            lacks_state = self._awaits_state and not self._load(received) and not round.memory
+            before = _filled_attributes(self._strategy)
+            result = self._strategy.step(model, mean, round)
+
+        # An attribute that only now gets its values, such as a momentum, would have had them before.
+        if lacks_state and (lost := sorted(_filled_attributes(self._strategy) - before)):
+            raise ValueError(f"the run's folder lacks the earlier values of '{lost[0]}'; set them before you resume, or begin a new run")
+        self._awaits_state = False
+
+        # A run that resumes with the model that a step has received has not committed that step, unless the step kept the model.
+        keeps_model = all(np.array_equal(result.get(name), array) for name, array in model.items()) and sha256_of(model) == received
+        self._save("" if keeps_model else received)
         return result
+
+    def _save(self, mark: str) -> None:
+        try:
+            pickled = dumps(StoredAttributes.of(self._strategy, self._attributes.changed))
+        except TypeError:
+            pickled = b""
+        self._states.write(mark, pickled)
+
+    def _load(self, model: str) -> bool:
+        pickled = self._states.recover(lambda received: received != model)
+        if not pickled:
+            return False
+        if lost := pickle.loads(pickled).put(self._strategy):
+            raise ValueError(f"the run cannot be resumed, because the new strategy has no '{lost[0]}' yet; create it in __init__")
+        return True
 
 
 def _filled_attributes(holder: Any) -> Set[str]:

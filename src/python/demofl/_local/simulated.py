@@ -109,10 +109,9 @@ class Maker:
         arguments = (Call(method, parameters, plan, self._seeds), self._make, index, job, before or earlier, earlier is not None)
         answer, state, digest = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
         if self._digests.setdefault(index, digest) != digest:
-            warn(
-                "trainer-data-changes", "",
-                "The function trainer= gave a party other examples than in its earlier call, so training and validation data can mix. "
-                "It is called for every round: split the data outside it, or with a generator that is seeded by the index.")
+            raise ValueError(
+                "the function trainer= gave this party other examples than in its earlier call, so training and validation data can mix. "
+                "It is called for every round: split the data outside it, or with a generator that is seeded by the index")
         if state is not None and kind is not CallKind.EVALUATE:
             self.states.write(plan.party, state)
         return answer

@@ -6,11 +6,12 @@ import json
 import numbers
 from typing import Any, Dict
 
-from .._warnings import warn
-from ..trainer import Job
+from .._calls import CallKind
+from ..trainer import Job, JobRefused
 
 # Class weights are left out, because an owner may have computed them from its rows.
 _SETTINGS = ("C", "alpha", "l1_ratio", "penalty", "loss", "epsilon", "activation", "fit_intercept", "positive")
+_OF_PREDICTIONS = ("loss", "activation")
 _FORMAT = "scikit-learn 1"
 
 
@@ -20,7 +21,7 @@ def text_of(estimator: Any) -> str:
 
 
 def compare(estimator: Any, job: Job) -> None:
-    """Warns of each setting that both have, and that differs."""
+    """Raises JobRefused if a setting that both have differs. An evaluation compares only those that affect predictions."""
     try:
         expected = dict(json.loads(job.frozen_fingerprint)["settings"])
     except (ValueError, TypeError, KeyError):  # no estimator has written the start file
@@ -28,11 +29,12 @@ def compare(estimator: Any, job: Job) -> None:
     if "weight-decay" in (job.keys or ()):
         expected.pop("alpha", None)
     for name, value in _settings_of(estimator).items():
-        if expected.get(name, value) != value:
-            warn(
-                "estimator-differs", name,
-                f"The start file was written with {name}={expected[name]!r}, but a party trains with its own estimator's {value!r}. "
-                "Give every party, and the trainer that writes the start file, the same estimator.")
+        matters = CallKind.of_job(job).trains or name in _OF_PREDICTIONS
+        if matters and expected.get(name, value) != value:
+            raise JobRefused(
+                f"the start file was written with {name}={expected[name]!r}, and this party's estimator has {value!r}; give every party, "
+                "and the trainer that writes the start file, the same estimator. To continue a model with other settings, pass its "
+                "arrays as start=")
 
 
 def _settings_of(estimator: Any) -> Dict[str, Any]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import operator
-from typing import Any, Dict, Iterable, Mapping, NamedTuple, Optional
+from typing import Any, Dict, Iterable, Mapping, NamedTuple, Optional, Union
 
 from .._warnings import warn_without_raising
 from ..trainer import Job, JobRefused
@@ -13,10 +13,11 @@ from ..trainer import Job, JobRefused
 Numbers = Dict[str, int]
 """Each class's number by its name."""
 
+_MAX_LACKING = 100  # classes that the writer of a hash may lack at the end of its list
 _MAX_BYTES = 128 * 1024  # a fingerprint's size is limited, so longer lists travel as a hash
 _REMEDY = (
     "give every party, and the trainer that writes the start file, all classes in the same order. If your PyTorch code renumbers or "
-    "ignores the labels, pass classes=False")
+    "ignores the labels, pass classes=False. If only the names differ, pass the federation's as classes=")
 
 
 class Classes(NamedTuple):
@@ -25,7 +26,9 @@ class Classes(NamedTuple):
     numbers: Optional[Numbers] = None
     """Empty if the names are unknown, and None if they do not matter."""
     is_certain: bool = True
-    """False if the user's code may renumber them, so that a difference only warns."""
+    """False if the user's code may renumber them, so that only a class with another number is evident."""
+    is_declared: bool = False
+    """Whether the user has given them. Otherwise they come from the data, and under an epsilon a difference only warns."""
     is_public: bool = True
     """False if they may be something else, such as patients' folders. The start file then has only their hash."""
     fits_model: bool = True
@@ -34,7 +37,7 @@ class Classes(NamedTuple):
 
 def given(names: Any) -> Classes:
     """From the argument ``classes=``."""
-    return Classes(None if names is False else numbered(names))
+    return Classes(None if names is False else numbered(names), is_declared=True)
 
 
 def numbered(names: Any) -> Numbers:
@@ -67,7 +70,7 @@ def renumbered(first: Numbers, second: Numbers) -> Optional[str]:
 
 
 def compare(classes: Classes, job: Job) -> None:
-    """Raises JobRefused if a class has another number. An unknown name only warns, because it may be another word for the same class."""
+    """Raises JobRefused if the classes evidently differ, and warns if they may."""
     own = classes.numbers
     if own is None or not job.tensors:
         return
@@ -81,20 +84,43 @@ def compare(classes: Classes, job: Job) -> None:
     elif not own:
         warn_without_raising(
             "classes-unchecked", "", "The start file names classes, but this party's have no names to compare. Pass them as classes=.")
-    elif isinstance(expected, str):
-        if expected != _digest_of(own):
-            _warn("this party's classes are not those of the start file")
-    elif (name := renumbered(own, expected)) is not None:
-        text = f"the classes differ: {name!r} is number {own[name]} at this party, and {expected[name]} in the start file"
-        if classes.is_certain and "epsilon" not in job.averaging_keys:
-            raise JobRefused(f"{text}; {_REMEDY}")
-        _warn(text)  # under an epsilon, a refusal would tell the server which classes the owner's data has
-    elif unknown := [name for name in own if name not in expected]:
-        _warn(f"{unknown[0]!r} is not among the start file's classes, so its number may mean another class at other parties")
+    elif (difference := _difference(classes, own, expected)) is not None:
+        text = f"the classes differ: {difference.text}; {_REMEDY}"
+        # Under an epsilon, a refusal would tell the server which classes the owner's data has.
+        is_secret = "epsilon" in job.averaging_keys and not classes.is_declared
+        if difference.is_evident and not is_secret:
+            raise JobRefused(text)
+        warn_without_raising("classes-differ", "", text)
 
 
-def _warn(text: str) -> None:
-    warn_without_raising("classes-differ", "", f"{text}; {_REMEDY}")
+class _Difference(NamedTuple):
+    text: str
+    is_evident: bool
+
+
+def _difference(classes: Classes, own: Numbers, expected: Union[Numbers, str]) -> Optional[_Difference]:
+    if isinstance(expected, str):
+        if _begins_with(own, expected):
+            return None
+        # A party that lacks classes itself may have the first ones of the start file.
+        return _Difference("this party's are not those of the start file", classes.is_certain and classes.is_public)
+    if (name := renumbered(own, expected)) is not None:
+        return _Difference(f"{name!r} is number {own[name]} at this party, and {expected[name]} in the start file", classes.fits_model)
+    names = {number: name for name, number in expected.items()}
+    unknown = [name for name in own if name not in expected]
+    if renamed := [name for name in unknown if own[name] in names]:
+        number = own[renamed[0]]
+        return _Difference(f"number {number} is {renamed[0]!r} at this party, and {names[number]!r} in the start file", classes.is_certain)
+    if unknown:
+        return _Difference(f"{unknown[0]!r} is not in the start file, so its number may mean another class at other parties", False)
+    return None
+
+
+def _begins_with(own: Numbers, digest: str) -> bool:
+    """Whether the hash is of these classes, or of the first ones."""
+    numbered_in_order = sorted(own.items(), key=operator.itemgetter(1))
+    counts = range(len(own), max(0, len(own) - _MAX_LACKING), -1)
+    return any(_digest_of(dict(numbered_in_order[:count])) == digest for count in counts)
 
 
 def _stored_in(job: Job) -> Any:

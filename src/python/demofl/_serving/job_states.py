@@ -12,12 +12,15 @@ from dataclasses import dataclass, field
 from typing import Any, ContextManager, Dict, List, Optional, Set
 
 from .._calls import CallKind
-from .._hooks import HasJobState, HasLocalTensors, HasPartyState, Lifetime, LoadsPartyState, client_object, state_lifetime, supports
+from .._hooks import (
+    HasJobState, HasLocalTensors, HasPartyState, Lifetime, LoadsPartyState, client_object, state_holder, state_lifetime, supports,
+)
 from .._user_code.state_file import StateFile
 from .._vectors import sha256_of
 from .._warnings import warn
 from ..trainer import Parameters, Plan
 from .personal import personal_among
+from .resumed_party import ResumedParty
 from .snapshots import Attributes, copy_of, is_inner, same
 
 KEPT_RUNS = 4
@@ -67,6 +70,8 @@ class JobStates:
         """Whether the trainer's host has given it the state that belongs to the job's model."""
         self.file: Optional[StateFile] = None
         """Keeps the state of a trainer that serves only one job, and has no ``keep_state``."""
+        self.in_folder: Optional[ResumedParty] = None
+        """Keeps the state in the folder of a local run, while that run lasts."""
 
     @staticmethod
     def of(trainer: Any) -> JobStates:
@@ -148,6 +153,17 @@ class JobStates:
             self._has_local_tensors = bool(self._offered.personal)
         self._loaded = None
 
+    def load_resumed(self, trainer: Any, plan: Plan) -> None:
+        """Gives the trainer its stored state before the first round of a resumed local run."""
+        if self.in_folder is not None and self._current is not None:
+            with self.watching(trainer):
+                self.in_folder.load(trainer, plan, has_worked=bool(self._current.indexes))
+
+    def store(self, trainer: Any, plan: Plan) -> None:
+        """Follows a round's training or validation, before its answer leaves."""
+        if self.in_folder is not None and CallKind.of(plan) in (CallKind.TRAIN, CallKind.VALIDATE):
+            self.in_folder.save(trainer, self._offered.changed if isinstance(self._offered, Attributes) else (), plan)
+
     def note_round(self, parameters: Parameters, plan: Plan) -> None:
         run = self._current
         if run is None or run.kind is CallKind.EVALUATE:
@@ -178,7 +194,7 @@ class JobStates:
     def watching(self, trainer: Any) -> ContextManager[None]:
         """Surrounds a round's call of the trainer."""
         if isinstance(self._offered, Attributes):
-            return self._offered.watching(lambda: _holder_of(trainer))
+            return self._offered.watching(lambda: state_holder(trainer))
         return contextlib.nullcontext()
 
     def note_update(self, trainer: Any) -> None:
@@ -217,15 +233,14 @@ class JobStates:
         self._is_released = False
 
     def check_loaded(self, parameters: Parameters) -> None:
-        """Warns if the owner loads an intermediate model of the last run beside that run's final local tensors."""
+        """Raises ValueError if the owner loads an intermediate model of the last run beside that run's final local tensors."""
         if not (self._is_released and self._has_local_tensors and self._runs):
             return
         run = list(self._runs.values())[-1]
         if run.result and sha256_of(parameters) in run.models - {run.start, run.result}:
-            warn(
-                "local-tensors-mismatch", "",
-                "The local tensors belong to the run's final model, and this is an earlier one. Load the final model, "
-                "or train again with fewer rounds.")
+            raise ValueError(
+                "the local tensors belong to the run's final model, and this is an earlier one; load the final model, or train again "
+                "with fewer rounds. To combine them anyway, use demofl.pytorch.load(module, parameters, strict=False)")
 
     def _begin_evaluation(self, trainer: Any, run: str, model: str) -> None:
         """Lends the state of the run that made the model. The evaluation is not kept, so it displaces no run."""
@@ -282,12 +297,6 @@ def has_local_tensors(trainer: Any) -> bool:
     return supports(trainer, HasLocalTensors) and bool(trainer.local_tensors())
 
 
-def _holder_of(trainer: Any) -> Any:
-    """Flower makes new clients for each run, so a client object's attributes are its trainer's state."""
-    client = client_object(trainer)
-    return trainer if client is None else client
-
-
 def _state_of(trainer: Any, offered: Any) -> Any:
     """A copy, or None if there is nothing to put back."""
     if supports(trainer, HasJobState):
@@ -296,10 +305,10 @@ def _state_of(trainer: Any, offered: Any) -> Any:
     if state_lifetime(trainer) is Lifetime.FILE or not has_state:
         return None
     state = trainer.party_state()
-    if state is None and (_holder_of(trainer) is not trainer or not trainer.party_state.__module__.startswith("demofl.")):
+    if state is None and (state_holder(trainer) is not trainer or not trainer.party_state.__module__.startswith("demofl.")):
         # A user's class may have a state later, and its load_party_state need not take None.
         first = offered if isinstance(offered, Attributes) else None
-        return Attributes(_holder_of(trainer), first, has_inner=client_object(trainer) is not None)
+        return Attributes(state_holder(trainer), first, has_inner=client_object(trainer) is not None)
     return copy_of(state)
 
 
@@ -309,6 +318,6 @@ def _load(trainer: Any, state: Any) -> None:
     if supports(trainer, HasJobState):
         trainer._load_job_state(state)
     elif isinstance(state, Attributes):
-        state.restore(_holder_of(trainer))
+        state.restore(state_holder(trainer))
     else:
         trainer.load_party_state(copy_of(state))

@@ -43,6 +43,11 @@ class Attributes:
         for name in self._changed if offered else self._names_in(holder):
             self._saved[name] = _save_attribute(holder, name)
 
+    @property
+    def changed(self) -> Set[str]:
+        """The names of the attributes that rounds have changed."""
+        return set(self._changed)
+
     @contextlib.contextmanager
     def watching(self, holder: Callable[[], Any]) -> Iterator[None]:
         """Notes the attributes that a round changes. ``holder`` gives the object, which an executor replaces by a copy."""

@@ -49,13 +49,16 @@ class CheckedBatches:
             self._check_shuffle()
             return
         # Random augmentation changes the batches, but not the order of a sequential sampler.
-        is_sequential = loader is not None and _is_sequential(loader)
-        if is_sequential or self._checksum != 0:
+        if loader is not None and _is_sequential(loader) and max(plan.index, plan.rounds) > 1:
+            raise ValueError(
+                "with steps=, every round would train on the same first batches, and never on the rest of the data; pass shuffle=True "
+                "to the DataLoader")
+        if self._checksum != 0:
             warn_if_repeated(
                 "same-first-batches", "",
                 "With steps=, every round trains on the same first batches, and never on the rest of the data. Pass shuffle=True to "
                 "the DataLoader, or let the dataset shuffle itself with a new seed for each pass.",
-                plan, None if is_sequential else self._checksum)
+                plan, self._checksum)
 
     def _check_shuffle(self) -> None:
         if not self._plan.repeatable and self._read > self._plan.epochs and _shuffle_state(self._source.loader) != self._first_state:

@@ -32,7 +32,7 @@ def classes_of(given: Any, datasets: Mapping[str, Any], selection: Selection) ->
                 numbers.update(found)
                 origins.update(dict.fromkeys(found, f"a part of the {role}"))
     if given is not None:
-        return Classes(numbers)
+        return Classes(numbers, is_declared=True)
     if numbers:
         return _for_model(numbers, selection, is_certain=True)
     wrapped = [inner for part in _parts_of(datasets["dataset"]) for inner in getattr(part, "__dict__", {}).values()]

@@ -15,7 +15,7 @@ from .classes import classes_in_process
 from .local import LocalState
 from .loop_checks import LoopChecks
 from .modes import Modes
-from .opacus import watch_steps
+from .opacus import private_steps_only
 from .selection import Patterns, Selection
 from .state import spelling
 
@@ -84,8 +84,9 @@ class ModuleExchange:
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.training(plan), self._load(parameters).guard_absent(spelling(parameters, self._model)):
-            with self._checks.random_numbers(plan), self._checks.optimizers(plan), _one_autocast(self._model), watch_steps(self._model):
-                yield
+            with self._checks.random_numbers(plan), self._checks.optimizers(plan), _one_autocast(self._model):
+                with private_steps_only([self._model]):
+                    yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:

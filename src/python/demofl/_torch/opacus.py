@@ -1,54 +1,100 @@
-"""Notices a module of Opacus that is trained without Opacus' optimiser, which alone clips the gradients and adds noise."""
+"""Refuses to train a module of Opacus without Opacus' optimiser, which alone clips the gradients and adds noise.
+
+A DPOptimizer lets the plain optimiser within it step. The call stack tells that step from a bare one, whereas the tensors that Opacus
+leaves in the parameters outlast the DPOptimizer. This module does not import PyTorch, because Flower clients and functions may lack it.
+"""
 
 from __future__ import annotations
 
+import functools
 import sys
+import threading
+import traceback
 from contextlib import contextmanager
-from typing import Any, Iterable, Iterator, List
+from typing import Any, Callable, Iterable, Iterator, Set
 
-import torch
-
-from .._warnings import warn_without_raising
-
-_FINDING = "is prepared for Opacus, but its optimiser is no DPOptimizer, so it trains without Opacus' differential privacy"
-
-
-def require_private_optimizer(optimizer: torch.optim.Optimizer) -> None:
-    """Raises ValueError for one of PyTorch's own optimisers, since they all ignore the gradients of single examples."""
-    if type(optimizer).__module__.startswith("torch.optim.") and _prepared(_parameters_of(optimizer)):
-        raise ValueError(
-            f"the module {_FINDING}; pass optimizer=lambda parameters, plan: DPOptimizer(...), "
-            "or use a module without Opacus and set epsilon in the job")
+_watched_threads: Set[int] = set()
+_installing = threading.Lock()
 
 
 @contextmanager
-def watch_steps(model: torch.nn.Module) -> Iterator[None]:
-    """Warns if an optimiser steps without clipped gradients. It may be the user's own DP-SGD, so this is no reason to refuse."""
-    prepared = {id(parameter) for parameter in _prepared(model.parameters())}
-    register = getattr(sys.modules["torch.optim.optimizer"], "register_optimizer_step_post_hook", None)
-    if not prepared or register is None:  # PyTorch 1 has no such hook
+def private_steps_only(modules: Iterable[Any] = ()) -> Iterator[None]:
+    """A step of this thread raises ValueError if it would change parameters of Opacus without a DPOptimizer.
+
+    The steps are watched if Opacus is imported, because a round may call ``make_private``, or if one of the ``modules`` is prepared.
+    """
+    thread = threading.get_ident()
+    is_in_use = "opacus" in sys.modules or any(_is_prepared(module.parameters()) for module in modules)
+    if not is_in_use or "torch" not in sys.modules or thread in _watched_threads:
         yield
         return
-    unclipped: List[torch.optim.Optimizer] = []
-
-    # A DPOptimizer leaves its sum of clipped gradients in the parameters, and then lets the optimiser within it step.
-    def check(optimizer: torch.optim.Optimizer, *_: Any) -> None:
-        stepped = [parameter for parameter in _parameters_of(optimizer) if id(parameter) in prepared and parameter.grad is not None]
-        if not unclipped and any(getattr(parameter, "summed_grad", None) is None for parameter in stepped):
-            unclipped.append(optimizer)
-
-    with register(check):
+    with _installing:
+        _watch_optimizers()
+    _watched_threads.add(thread)
+    try:
         yield
-    if unclipped:
-        warn_without_raising(
-            "opacus-optimizer-missing", "",
-            f"The module {_FINDING}. Step with the optimiser that make_private() returns, and wrap each new one in a DPOptimizer.")
+    finally:
+        _watched_threads.discard(thread)
 
 
-def _prepared(parameters: Iterable[torch.Tensor]) -> List[torch.Tensor]:
+def _check(optimizer: Any, *_: Any) -> None:
+    if threading.get_ident() not in _watched_threads or _is_private(optimizer) or _delegates(optimizer):
+        return
+    parameters = (parameter for group in optimizer.param_groups for parameter in group["params"])
+    if _is_prepared(parameters) and not _is_within_private_step():
+        raise ValueError(
+            f"the module is prepared for Opacus, but {type(optimizer).__name__} is no DPOptimizer, so it would train without Opacus' "
+            "differential privacy; step with the optimiser that make_private() returns, and wrap each new one in a DPOptimizer, in a "
+            "PyTorchTrainer as optimizer=lambda parameters, plan: DPOptimizer(...). If you add the noise yourself, do so in a subclass")
+
+
+def _is_prepared(parameters: Iterable[Any]) -> bool:
     """Opacus marks the parameters, so it is also found if the trainer gets the module without its wrapper."""
-    return [parameter for parameter in parameters if parameter.requires_grad and hasattr(parameter, "grad_sample")]
+    return any(parameter.requires_grad and hasattr(parameter, "grad_sample") for parameter in parameters)
 
 
-def _parameters_of(optimizer: torch.optim.Optimizer) -> List[torch.Tensor]:
-    return [parameter for group in getattr(optimizer, "param_groups", ()) for parameter in group["params"]]
+def _is_private(optimizer: Any) -> bool:
+    return any(kind.__name__ == "DPOptimizer" for kind in type(optimizer).__mro__)
+
+
+def _delegates(optimizer: Any) -> bool:
+    """Whether it wraps another optimiser, whose own step is checked."""
+    return any(isinstance(value, sys.modules["torch"].optim.Optimizer) for value in vars(optimizer).values())
+
+
+def _is_within_private_step() -> bool:
+    frames = traceback.walk_stack(sys._getframe())
+    return any(frame.f_code.co_name == "step" and _is_private(frame.f_locals.get("self")) for frame, _ in frames)
+
+
+def _watch_optimizers() -> None:
+    """The check stays in place, because removing it would disturb the steps of other threads."""
+    if not _register_hook():
+        _wrap_steps(sys.modules["torch"].optim.Optimizer)
+
+
+@functools.lru_cache(maxsize=None)
+def _register_hook() -> bool:
+    """False for PyTorch 1, which has no such hook."""
+    register = getattr(sys.modules["torch.optim.optimizer"], "register_optimizer_step_pre_hook", None)
+    if register is not None:
+        register(_check)
+    return register is not None
+
+
+def _wrap_steps(base: type) -> None:
+    for kind in base.__subclasses__():
+        step = vars(kind).get("step")
+        if step is not None and not hasattr(step, "_checks_opacus"):
+            setattr(kind, "step", _checked(step))
+        _wrap_steps(kind)
+
+
+def _checked(step: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(step)
+    def checked(optimizer: Any, *arguments: Any, **keywords: Any) -> Any:
+        _check(optimizer)
+        return step(optimizer, *arguments, **keywords)
+
+    setattr(checked, "_checks_opacus", True)
+    return checked

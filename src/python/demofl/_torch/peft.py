@@ -5,7 +5,6 @@ from __future__ import annotations
 import importlib
 from typing import Any, Iterable, List
 
-from .._warnings import warn
 from ..pytorch import load
 from ..trainer import Parameters
 from .state import spelling
@@ -17,13 +16,11 @@ def save_adapter(model: Any, parameters: Parameters, folder: str) -> None:
     if not (hasattr(model, "peft_config") and hasattr(model, "save_pretrained")):
         raise TypeError(f"a {type(model).__name__} is not a PEFT model; pass get_peft_model(base, config), with the parties' config")
     load(model, parameters)
+    if omitted := _omitted(model, spelling(parameters, model)):
+        raise ValueError(
+            f"an adapter would lack {len(omitted)} of the result's tensors, such as '{omitted[0]}', because they belong to the base "
+            "model; save the whole model, which now holds the result, or train with their layers in the PEFT config's modules_to_save")
     model.save_pretrained(folder)
-    omitted = _omitted(model, spelling(parameters, model))
-    if omitted:
-        warn(
-            "adapter-incomplete", "",
-            f"The adapter lacks {len(omitted)} of the result's tensors, such as '{omitted[0]}', because they belong to the base model. "
-            "Save the whole model, or train with their layers in the PEFT config's modules_to_save.")
 
 
 def _omitted(model: Any, names: Iterable[str]) -> List[str]:

@@ -9,7 +9,6 @@ from torch.utils.data import DistributedSampler
 
 from .._script.trainer import ScriptError
 from .._serving.figures import Report
-from .._warnings import warn_without_raising
 from ..scores import Scores
 from ..trainer import Evaluation
 from .ranks import Ranks
@@ -48,14 +47,13 @@ class RankReports:
             readings = set().union(*self._ranks.share("samplers", _readings_of(examples, ranks)))
             if readings == {True} and self._site_examples is not None and abs(examples * ranks - self._site_examples) < ranks:
                 readings.add(False)  # the other stage's sampler may match by chance
+            if len(readings) != 1:
+                raise ScriptError(
+                    f"the ranks report the same number of examples in {stage}, and no sampler tells whose it is; pass per_rank=True to "
+                    "rounds() if each rank counts its own, and per_rank=False if each counts the whole site's")
             self._found[stage] = readings == {True}
             if not self._found[stage]:
                 self._site_examples = examples
-            if len(readings) != 1:
-                warn_without_raising(
-                    "rank-examples-ambiguous", stage,
-                    f"The ranks report the same number of examples in {stage}, which is taken for the whole site's. If each rank counts "
-                    "its own, pass per_rank=True to rounds(), and otherwise per_rank=False. Either applies to training and evaluation.")
         return self._found[stage]
 
 

@@ -23,8 +23,8 @@ internal static class EvaluationKeys
             0,
             0,
             JobValues.MaxRounds,
-            "training rounds between evaluations on the parties' validation data; 0: only the final model, unless the server "
-                + "evaluates",
+            "training rounds between evaluations on the parties' validation data; 0: unless the server evaluates, the final "
+                + "model, or every model if the job sets best-by, patience or a target",
             shapes: false
         ),
         Patience = Integer(
@@ -133,7 +133,7 @@ internal static class EvaluationKeys
             CountsContributors = v.Rule.IsMean && v.Delivery.HasLeaders,
             EvaluateEvery = v.EvaluateEvery,
 
-            PartiesEvaluate = v.Rule.IsMean && NeedsPartyEvaluation(v, serverEvaluates),
+            PartiesEvaluate = NeedsPartyEvaluation(v, serverEvaluates),
             Patience = v.Patience,
             BestBy = v.BestBy == Accuracy ? null : MetricOf(v.BestBy),
             Minimises = v.BestBy.StartsWith(Lowest, StringComparison.Ordinal) || IsErrorName(v.BestBy),

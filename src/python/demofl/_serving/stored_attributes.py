@@ -1,0 +1,83 @@
+"""Carries the attributes that rounds have changed from a user's object to its like in another process.
+
+Only values travel: numbers, texts, arrays, and the state dicts of PyTorch's modules and optimisers. An unpickled optimiser would train its
+own copy of the module, so each state dict goes into the object that the new holder has in that place.
+"""
+
+from __future__ import annotations
+
+import collections
+import numbers
+import sys
+from typing import Any, Dict, Iterable, List, Mapping, NamedTuple
+
+from .snapshots import _MAX_DEPTH, _is_of_optimization, _place_of, _restore, _save, _Saved, _trained_parts, is_inner
+
+_SEQUENCES = (list, tuple, set, collections.deque)
+
+
+class StoredAttributes(NamedTuple):
+    """By the attributes' names, which are dotted within other objects."""
+
+    values: Dict[str, Any]
+    state_dicts: Dict[str, List[Any]]
+
+    @staticmethod
+    def of(holder: Any, names: Iterable[str]) -> StoredAttributes:
+        """Other objects, such as a data loader or an open file, are taken to be made anew."""
+        stored = StoredAttributes({}, {})
+        for name in names:
+            attributes, key = _place_of(holder, name)
+            if key not in attributes:
+                continue
+            if parts := _parts_of(attributes[key], 0):
+                stored.state_dicts[name] = [_save(part).content for part in parts]
+            elif _is_plain(attributes[key]):
+                stored.values[name] = attributes[key]
+        return stored
+
+    def put(self, holder: Any) -> List[str]:
+        """Returns the names that the holder has no place for, because it makes their objects only in a round."""
+        lost = []
+        for name, contents in self.state_dicts.items():
+            attributes, key = _place_of(holder, name)
+            parts = _parts_of(attributes.get(key), 0)
+            if len(parts) != len(contents):
+                lost.append(name)
+                continue
+            for part, content in zip(parts, contents):
+                _restore(_Saved(part, content))
+        for name, value in self.values.items():
+            attributes, key = _place_of(holder, name)
+            if is_inner(name) and not attributes:
+                lost.append(name)
+            elif _is_trained_tensor(attributes.get(key), value):
+                _restore(_Saved(attributes[key], value.detach()))  # an optimiser refers to it
+            else:
+                attributes[key] = value
+        return sorted(lost)
+
+
+def _parts_of(value: Any, depth: int) -> List[Any]:
+    """The PyTorch modules, optimisers and schedulers that a value is or holds."""
+    torch = sys.modules.get("torch")
+    if torch is None or depth >= _MAX_DEPTH:
+        return []
+    if isinstance(value, torch.nn.Module) or _is_of_optimization(value):
+        return [value]
+    if isinstance(value, (list, tuple, dict)):
+        items = value.values() if isinstance(value, dict) else value
+        return [part for item in items for part in _parts_of(item, depth + 1)]
+    return list(_trained_parts(value, depth))
+
+
+def _is_plain(value: Any, depth: int = 0) -> bool:
+    if isinstance(value, (Mapping, *_SEQUENCES)):
+        items = value.values() if isinstance(value, Mapping) else value
+        return depth <= 2 * _MAX_DEPTH and all(_is_plain(item, depth + 1) for item in items)
+    is_array = hasattr(type(value), "shape") and hasattr(type(value), "dtype")
+    return is_array or value is None or isinstance(value, (numbers.Number, str, bytes))
+
+
+def _is_trained_tensor(own: Any, stored: Any) -> bool:
+    return bool(getattr(own, "requires_grad", False)) and type(own) is type(stored) and own.shape == stored.shape
