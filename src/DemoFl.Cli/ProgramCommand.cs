@@ -14,6 +14,7 @@ internal sealed class ProgramCommand : RootCommand
         Array.ForEach(commands, Add);
         Array.ForEach(Diagnostics.All, Add);
         CommandHelp.ApplyTo(this);
+        NumberOptions.ApplyTo(this);
     }
 
     public DiagnosticOptions Diagnostics { get; } = new();

@@ -143,6 +143,46 @@ public sealed class LedgerResultTests : FolderTests
         Assert.Equal(2, (int)(await VerifyAsync())["blocks"]!);
     }
 
+    [Fact]
+    public async Task Show_RunThatFailed_SaysSoUntilItIsResumed()
+    {
+        await RunAsync("rounds=2");
+        Assert.Contains("<h1>2 blocks of 4 parties, all verified</h1>", await PageAsync(), StringComparison.Ordinal);
+
+        var unfinished = new UnfinishedLedger(Blocks: 3);
+        unfinished.Write(Folder["run"]);
+        Assert.Contains("is not finished: it has 2 of 3 blocks</h1>", await PageAsync(), StringComparison.Ordinal);
+
+        var failure = Task.FromException(new LedgerBrokenException("The ledger has forked."));
+        await Assert.ThrowsAsync<CliException>(() => unfinished.RecordFailureAsync(Folder["run"], failure));
+        Assert.Matches("failed after 2 of 3 blocks</h1>\\s+<p id=\"detail\">The ledger has forked", await PageAsync());
+        Assert.False((bool)(await VerifyAsync())["finished"]!);
+
+        await RunAsync("rounds=3", hasHeader: true, "--resume");
+        Assert.True((bool)(await VerifyAsync())["finished"]!);
+
+        async Task<string> PageAsync()
+        {
+            await JsonAsync("ledger", "show", Folder["run"], "--out", Folder["page.html"]);
+            return File.ReadAllText(Folder["page.html"]);
+        }
+    }
+
+    [Fact]
+    public async Task Resume_LedgerWithNoiseLacksABlock_IsRefusedUntilItIsRestored()
+    {
+        await RunAsync("rounds=2 epsilon-round=1");
+        File.Move(Folder["run", "ledger", "00000002.block"], Folder["copy"]);
+        string[] settings = ["layout=ledger", "parties=4", $"data={Folder["t.csv"]}", "rounds=2", "epsilon-round=1"];
+        string[] resume = ["run", "--resume", "--folder", Folder["run"], .. settings.SelectMany(setting => new[] { "--set", setting })];
+
+        var refused = await ConsoleRun.InvokeAsync(resume);
+        Assert.Contains("blocks 2 to 2 are missing, and new ones would spend their epsilon again", refused.Error, StringComparison.Ordinal);
+
+        File.Move(Folder["copy"], Folder["run", "ledger", "00000002.block"]);
+        Assert.Equal(ExitCode.Success, (await ConsoleRun.InvokeAsync(resume)).ExitCode);
+    }
+
     private static async Task<JsonNode> JsonAsync(params string[] arguments)
     {
         var (code, output, error) = await ConsoleRun.InvokeAsync([.. arguments, "--json"]);

@@ -85,8 +85,9 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await _page.Locator("#list a").ClickAsync();
         await FollowAsync("Narrow it first");
         await _page.GetByLabel("Last day").FillAsync("2998-06-30");
-        await _page.GetByLabel("Rounds of training").FillAsync("1001");
-        await CountsAsync(_page.Locator("#narrow input:invalid"), 1);
+        await _page.GetByLabel("Rounds of training").FillAsync("10001");
+        await ClickAsync("Save these terms");
+        await SaysAsync(_page.Locator("#narrow .wrong"), "Rounds of training is 10001, and must be at most 10000.");
         await _page.GetByLabel("Rounds of training").FillAsync("10");
         foreach (string box in new[] { "marker", Colleague, "Training Training", "Let site functions take" })
         {
@@ -120,7 +121,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await SaysAsync(Approved, Purpose);
         await SaysAsync(Approved, "2998-06-30 (UTC)Narrowed from: 2999-12-31");
         await SaysAsync(Approved, "Questions1 of 200 used");
-        await SaysAsync(Approved, "Rounds of training0 of 10 usedNarrowed from: 1,000");
+        await SaysAsync(Approved, "Rounds of training0 of 10 usedNarrowed from: 10,000");
         await SaysAsync(Approved.Locator(".findings"), TrialSites.Column);
         await LookAtTextAsync("projects");
     }
@@ -164,7 +165,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
 
     private async Task NarrowAfterAColleagueAsync()
     {
-        var questions = _page.GetByRole(AriaRole.Spinbutton, new() { Name = "Questions" });
+        var questions = _page.GetByRole(AriaRole.Textbox, new() { Name = "Questions" });
         await FollowAsync("Narrow the project");
         await questions.FillAsync("1");
         await _sites.RunAsync("node project trial --set risk=low --state state");

@@ -75,6 +75,61 @@ public sealed class LocalLedgerTests
         );
     }
 
+    [Fact]
+    public async Task Run_ProofOfWorkWithByzantineMiners_RejectsTheirBlocksAndFinishes()
+    {
+        using var made = new SyntheticLedger(holders: 7, byzantine: 2, writers: "work");
+        using var forged = new ManualResetEventSlim();
+        var holders = made.Holders.Take(5).Select(Holder (honest) => new LateMiner(honest.Place, made.KeyOf(honest.Place), forged));
+        var seen = new SyntheticLedger.Seen { OnRefused = forged.Set };
+
+        var last = await LocalLedger.RunAsync(LedgerStart.Of(made.Terms), [.. holders, .. made.Holders.Skip(5)], 2, seen, default);
+
+        Assert.Equal(2, last.Height);
+        Assert.NotEmpty(seen.Refused);
+        Assert.All(seen.Blocks, added => Assert.InRange(added.Block.Head.Writer, 0, 4));
+    }
+
+    /// <summary>A verdict and its commit are two steps, between which other blocks are validated.</summary>
+    [Fact]
+    public void Agree_AfterLaterAndForgedBlocksWereValidated_FindsItsBlock()
+    {
+        using var made = new SyntheticLedger();
+        var judge = new BlockJudge(made.Terms);
+        var slow = new LedgerChain(LedgerStart.Of(made.Terms), new LastBlocks(), judge, observer: null);
+        var state = slow.State;
+        for (int height = 1; height <= 4; height++)
+        {
+            var block = made.BlockAfter(state);
+            judge.Judge(state, block with { Head = block.Head with { Height = 1_000 } });
+            state = judge.Judge(state, block).Next!;
+        }
+
+        slow.Agree(state.Last, block => block);
+        Assert.Equal(4, slow.State.Height);
+
+        var early = state.Title.Previous;
+        judge.Judge(state, made.BlockAfter(state));
+        Assert.Null(judge.Find(early));
+    }
+
+    [Fact]
+    public async Task Judge_ProposalAfterAnEarlierBlock_GetsNoVote()
+    {
+        using var made = new SyntheticLedger();
+        var settings = made.SettingsOf(0, made.Terms);
+        var chain = new LedgerChain(LedgerStart.Of(made.Terms), settings.Memory, settings.Judge, observer: null);
+        var first = made.BlockAfter(chain.State);
+        var rival = first with { Head = first.Head with { Writer = 1 } };
+        settings.Judge.Judge(chain.State, first);
+        settings.Judge.Judge(chain.State, rival);
+        var fetcher = new BlockFetcher(settings, chain, new VectorPool());
+        Assert.Equal(BlockVerdict.Right, await fetcher.JudgeAsync(rival.Head.Hash, from: 1, default));
+
+        chain.Agree(first.Head.Hash, block => block);
+        Assert.Equal(BlockVerdict.Missing, await fetcher.JudgeAsync(rival.Head.Hash, from: 1, default));
+    }
+
     /// <summary>No pseudonym repeats across blocks, and each party contributes once per block.</summary>
     [Fact]
     public async Task Run_UnderPseudonyms_NamesNobodyTwice()
@@ -94,6 +149,17 @@ public sealed class LocalLedgerTests
     {
         using var made = new SyntheticLedger(epsilon: 0.3);
         Assert.Equal([0.3, 0.6, 0.9], (await made.WriteAsync(3)).Blocks.Select(b => Math.Round(b.State.Spent!.Value, 9)));
+    }
+
+    /// <summary>Mines only once an invalid block was rejected, so that a Byzantine party finds the first.</summary>
+    private sealed class LateMiner(int place, IdentityKey key, ManualResetEventSlim forged)
+        : Holder(place, key, SyntheticLedger.ExamplesOf(place, 40))
+    {
+        public override BlockHead Write(LedgerState state, IReadOnlyList<Contribution> contributions)
+        {
+            forged.Wait(TimeSpan.FromMinutes(4));
+            return base.Write(state, contributions);
+        }
     }
 
     /// <summary>Takes as long to validate its first block as the others need for many.</summary>

@@ -76,6 +76,13 @@ internal sealed class SyntheticLedger : IDisposable
 
     public IdentityKey KeyOf(int holder) => _keys[holder];
 
+    /// <summary>A valid block with every party's vector, without signatures.</summary>
+    public Block BlockAfter(LedgerState state)
+    {
+        ImmutableArray<Contribution> vectors = [.. Holders.Select(holder => holder.Contribute(state))];
+        return new Block(state.Next(vectors, writer: 0), vectors, 0, []);
+    }
+
     /// <summary>Settings of a party without peers.</summary>
     public LedgerNodeSettings SettingsOf(int holder, LedgerTerms terms) =>
         new()
@@ -104,12 +111,22 @@ internal sealed class SyntheticLedger : IDisposable
 
         public List<LedgerEvent.Refused> Refused { get; } = [];
 
+        public Action? OnRefused { get; init; }
+
         public LedgerState State => Blocks[^1].State;
 
         public void On(LedgerEvent happened)
         {
             Blocks.AddRange(happened is LedgerEvent.Added added ? [added] : []);
-            Refused.AddRange(happened is LedgerEvent.Refused refused ? [refused] : []);
+            if (happened is LedgerEvent.Refused refused)
+            {
+                lock (Refused)
+                {
+                    Refused.Add(refused);
+                }
+
+                OnRefused?.Invoke();
+            }
         }
     }
 }

@@ -83,8 +83,7 @@ public sealed class BuyerWarningTests
         );
     }
 
-    private static Task SetRulesAsync(Member owner, OwnerRules rules) =>
-        owner.Owner.ShareAsync(owner.Tables.Single() with { Rules = rules }, rows: null, default);
+    private static Task SetRulesAsync(Member owner, OwnerRules rules) => owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
 
     private static async Task<string[]> WarningsAsync(TriedMarket market) =>
         [.. (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.SelectMany(order => order.Status.Notices)];

@@ -107,7 +107,8 @@ public sealed class FairSaleTests
         var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => far.AgreeAsync(early, default));
         Assert.Contains("'progression' are too far", refusal.Message, StringComparison.Ordinal);
 
-        string sale = await market.OrderAsync(2, 5);
+        var draft = await market.Buyer.DraftAsync("Distant targets", "research", "progression", null, default);
+        string sale = await market.Buyer.OrderAsync(draft with { Steps = 2, Checks = 1, Owners = 5 }, ["progression"], default);
         await market.AgreeAsync(sale);
         await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Consents.Count == 4));
         await market.Buyer.BeginAsync(sale, default);

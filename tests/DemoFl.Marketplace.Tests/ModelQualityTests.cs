@@ -31,20 +31,6 @@ public sealed class ModelQualityTests : FolderTests
         Assert.Equal(warns, ModelWarnings.OfFewRows(new Findings(1000, 500, []), 11, training, 2 * training) is not null);
 
     [Theory]
-    [InlineData(90, 10, false)]
-    [InlineData(100, 100, false)]
-    [InlineData(160, 20, true)]
-    [InlineData(0, 1000, true)]
-    public void Listings_FarApart_AreWarnedOf(double centre, double spread, bool warns)
-    {
-        string schema = new TableSchema([new("weight", FieldType.Number), new("cost", FieldType.Number)]).ToJson();
-        SharedTable Table(int owner, Usual usual) =>
-            new("id", new Account($"0x{owner:x40}"), "", "", schema, new Dictionary<string, Usual> { ["weight"] = usual }, 50);
-        var offered = new OfferedColumns([Table(1, new(70, 10)), Table(2, new(centre, spread)), Table(3, new(80, 20))]);
-        Assert.Equal(warns, ModelWarnings.OfUnits(offered, offered.Choose("cost", ["weight"])) is not null);
-    }
-
-    [Theory]
     [InlineData(1_000_000, 0)]
     [InlineData(1_000_000, 100)]
     [InlineData(300, 0)]
@@ -129,7 +115,7 @@ public sealed class ModelQualityTests : FolderTests
     public async Task Sale_WithOtherUnitsGapsAndNoSignal_KeepsItsWarningsAfterARestart()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);
-        foreach (var (name, unit) in new[] { ("a", 1), ("b", 1), ("c", 1000) })
+        foreach (var (name, unit) in new[] { ("a", 1), ("b", 1), ("c", 2) })
         {
             await market.ListAsync(name, "weight,cost", i => i < 20 ? ",1.5" : $"{unit * (50 + (i / 2))}.5,{i % 2}.5", rows: 60);
         }
@@ -141,7 +127,7 @@ public sealed class ModelQualityTests : FolderTests
         await market.Until(await market.RestartAsync(market.Buyer), m => m.Sales.Any());
         Assert.Collection(
             (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single().Status.Notices,
-            units => Assert.Contains("but about 70000 ± 5000 at c", units, StringComparison.Ordinal),
+            units => Assert.Contains("but about 140 ± 10 at c", units, StringComparison.Ordinal),
             gaps => Assert.StartsWith("About 33 % of the owners' rows are left out", gaps, StringComparison.Ordinal),
             useless => Assert.StartsWith("The model does not clearly beat", useless, StringComparison.Ordinal)
         );

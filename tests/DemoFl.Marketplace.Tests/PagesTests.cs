@@ -76,8 +76,19 @@ public sealed class PagesTests(Chromium chromium)
         await SaysAsync(owner.Page.Locator("#table-list"), "147 rows");
         await owner.Page.Locator("#table-list").GetByText("Your rules").ClickAsync();
         await owner.Page.Locator("#table-list").GetByLabel("Purposes").FillAsync("research, teaching");
+        var leastPay = owner.Page.Locator("#table-list").GetByLabel("Least pay");
+        foreach (string mistyped in new[] { "1,5", "2-" })
+        {
+            await leastPay.ClearAsync();
+            await leastPay.PressSequentiallyAsync(mistyped);
+            await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Save the rules" }).ClickAsync();
+            await SaysAsync(owner.Page.Locator("#table-list .wrong"), $"The least pay is “{mistyped}”, which is not a number");
+        }
+
+        await leastPay.FillAsync("0.25");
         await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Save the rules" }).ClickAsync();
         await market.Until(newcomer, m => m.Tables.Single().Rules.Purposes.Contains("teaching"));
+        Assert.Equal(MarketSettings.Unit / 4, newcomer.Tables.Single().Rules.LeastPay);
         await ShootAsync(owner, "tables");
 
         // The buyer orders a model.
@@ -94,6 +105,10 @@ public sealed class PagesTests(Chromium chromium)
         await SaysAsync(buyer.Page.Locator("#buy-warning"), "Too few steps: this order has 3");
         await buyer.Page.GetByLabel("Minimum reward").FillAsync("30");
         await buyer.Page.GetByLabel("Only a trial").CheckAsync();
+        await buyer.Page.GetByLabel("Maximum price").FillAsync("5,0");
+        await buyer.Page.GetByRole(AriaRole.Button, new() { Name = "Order the model" }).ClickAsync();
+        await SaysAsync(buyer.Page.Locator("#buy-form .wrong"), "The price is “5,0”, which is not a number");
+        await buyer.Page.GetByLabel("Maximum price").FillAsync("5");
         await ShootAsync(buyer, "buy");
         await buyer.Page.GetByRole(AriaRole.Button, new() { Name = "Order the model" }).ClickAsync();
         await SaysAsync(buyer.Heading, "How it goes on <b>quickly</b>");
@@ -123,6 +138,8 @@ public sealed class PagesTests(Chromium chromium)
         seen.SetResult();
         await market.Until(market.Buyer, m => m.ModelOf(sale) is not null);
         await SaysAsync(buyer.Page.Locator("#model-detail"), "Yours");
+        await buyer.Page.Locator("#questions").GetByLabel("bmi").FillAsync("30,5");
+        await SaysAsync(buyer.Page.Locator("#answer"), "bmi is “30,5”, which is not a number");
         await buyer.Page.Locator("#questions").GetByLabel("bmi").FillAsync("30");
         await SaysAsync(buyer.Page.Locator("#answer"), "progression: ");
         await SaysAsync(buyer.Page.Locator("#improvement"), "than predicting the mean");

@@ -28,6 +28,24 @@ public sealed class SaleTests
     }
 
     [Fact]
+    public async Task Sale_StartedEarly_DividesTheMinimumRewardAmongItsParticipants()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 4);
+        var draft = await market.Buyer.DraftAsync("Early", "research", DiabetesTable.Target, ["bmi"], default);
+        draft = draft with { Money = 20 * MarketSettings.Unit, Owners = 10, Steps = 1, Checks = 1, LargestError = 1 };
+        string sale = await market.Buyer.OrderAsync(draft, default);
+        await market.AgreeAsync(sale);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Consents.Count == 4));
+        await market.Buyer.BeginAsync(sale, default);
+        await market.EndOfAsync(sale);
+
+        // 15 % of 20, among four owners.
+        var pay = await market.Buyer.PayAsync(sale, default);
+        Assert.Equal([0.75, 0.75, 0.75, 0.75], pay.Where(payee => payee.Part is "trains" or "checks").Select(payee => payee.Earned));
+        Assert.Equal(0.75, Pages.SaleViews.TermsOf(market.Buyer.Known(sale), leastPay: 0).Minimum);
+    }
+
+    [Fact]
     public async Task Request_AgainstAnOwnersRules_IsNotEvenAsked()
     {
         await using var market = await TriedMarket.OpenAsync(

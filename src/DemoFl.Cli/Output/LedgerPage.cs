@@ -57,7 +57,7 @@ internal sealed class LedgerPage(LedgerHistory history)
             <main>
             <section class="now">
             {badge}
-            <h1>{last.Height} blocks of {terms.Holders.Length} parties, all verified</h1>
+            <h1>{history.Audit.Headline}</h1>
             <p id="detail">{findings}</p>
             <p>Last hash: <code>{last.Last}</code></p>
             </section>

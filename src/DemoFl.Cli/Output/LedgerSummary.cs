@@ -27,6 +27,8 @@ internal static class LedgerSummary
         new()
         {
             ["whole"] = problem is null,
+            ["finished"] = audit.IsFinished,
+            ["failure"] = audit.Failure,
             ["blocks"] = audit.Last?.Height ?? 0,
             ["sha256"] = audit.Last?.Last.ToString(),
             ["epsilonSpent"] = audit.Last?.Spent,
@@ -53,7 +55,7 @@ internal static class LedgerSummary
     public static void Write(LedgerAudit audit, TextWriter output)
     {
         var last = audit.Last!;
-        output.WriteLine($"{last.Height} blocks of {last.Terms.Holders.Length} parties, all verified. Last SHA-256: {last.Last}");
+        output.WriteLine($"{audit.Headline}. Last SHA-256: {last.Last}");
         Array.ForEach(audit.Findings, finding => output.WriteLine(TextTable.Printable(finding)));
         output.WriteLine(last.Spent is { } spent ? $"Epsilon spent: {NumberText.Trimmed(spent)}." : "The gradients have no noise.");
         output.WriteLine();

@@ -30,6 +30,9 @@ internal sealed record JobDescription
     /// <summary>The terms of the job's project; empty if it has none.</summary>
     public string Project { get; init; } = "";
 
+    /// <summary>The rounds of its project that the job is known to need at each site.</summary>
+    public int ProjectRounds { get; init; }
+
     /// <summary>Whether a node leaves the run until its owner has decided on a request, instead of declining the round.</summary>
     public bool WaitsForOwners { get; init; }
 

@@ -117,8 +117,8 @@ internal static class LedgerCodes
     public static readonly DiagnosticCode BlocksMissing = new(
         "ledger-blocks-missing",
         Operator,
-        "A resumed ledger lacks blocks that it once had. The blocks that replace them spend their epsilon again.",
-        "Restore the blocks from a copy, or count their epsilon twice."
+        "A resumed ledger without noise lacks blocks that it once had, and writes them again. One with noise is refused.",
+        "To keep the earlier blocks and their hashes, restore them from a copy."
     );
 
     public static readonly DiagnosticCode VotesLost = new(

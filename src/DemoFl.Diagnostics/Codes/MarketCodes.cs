@@ -44,9 +44,16 @@ internal static class MarketCodes
     public static readonly DiagnosticCode UnitsDiffer = new(
         "sale-units-differ",
         Analyst,
-        "The listings suggest different units or populations: a column's scales differ more than fifteenfold between owners, or its "
-            + "centres are far apart.",
+        "The listings suggest different units or populations: a column's scales or centres are far apart, but not so far that the order "
+            + "is refused.",
         "Ask the owners which it is. If the units differ, have the datasets shared again in one unit."
+    );
+
+    public static readonly DiagnosticCode CategoriesDiffer = new(
+        "sale-categories-differ",
+        Analyst,
+        "Two owners each list a category that the other lacks, and no owner lists both. They may be spellings of one category.",
+        "If they mean the same, have the datasets shared again with one listing's schema."
     );
 
     public static readonly DiagnosticCode RowsDropped = new(

@@ -7,6 +7,7 @@ namespace DemoFl.Hosting.Ledgers;
 internal sealed class LedgerAudit(string folder)
 {
     private (LedgerModel Model, long Block, float[] Values)? _file;
+    private UnfinishedLedger? _unfinished;
 
     public string BlocksFolder => Path.Combine(folder, LedgerRun.FolderName);
 
@@ -23,9 +24,39 @@ internal sealed class LedgerAudit(string folder)
     /// <summary>The block whose model the file holds; null without a file.</summary>
     public long? ModelBlock => _file?.Block;
 
-    /// <summary>Sentences on the model file and the chain's end, after a successful verification.</summary>
+    /// <summary>The reason why the folder's last run failed, or null.</summary>
+    public string? Failure => _unfinished?.Failure;
+
+    /// <summary>Whether the run has reached its end. A run that has left no mark shows it by the model of its last block.</summary>
+    public bool IsFinished
+    {
+        get
+        {
+            bool hasModel = Last is not null && (ModelBlock == Last.Height || Tip?.Exported == Last.Height);
+            return hasModel && Failure is null && !(_unfinished?.Blocks > Last!.Height);
+        }
+    }
+
+    /// <summary>The outcome of the run and of a successful verification, without a full stop.</summary>
+    public string Headline
+    {
+        get
+        {
+            string parties = $"{Last!.Terms.Holders.Length} parties";
+            if (IsFinished)
+            {
+                return $"{Last.Height} blocks of {parties}, all verified";
+            }
+
+            string blocks = _unfinished is null ? $"{Last.Height} blocks" : $"{Last.Height} of {_unfinished.Blocks} blocks";
+            return Failure is null ? $"The run of {parties} is not finished: it has {blocks}" : $"The run of {parties} failed after {blocks}";
+        }
+    }
+
+    /// <summary>Sentences on the run, the model file and the chain's end, after a successful verification.</summary>
     public string[] Findings =>
         [
+            .. RunFindings(),
             ModelFinding(),
             Tip is null
                 ? $"There is no signed {LedgerTip.FileName}, so later blocks may exist and scales without a schema are unchecked."
@@ -79,6 +110,7 @@ internal sealed class LedgerAudit(string folder)
     {
         try
         {
+            _unfinished = UnfinishedLedger.Read(folder);
             Tip = LedgerTip.Read(BlocksFolder, terms);
             if (!File.Exists(ModelFile))
             {
@@ -130,6 +162,20 @@ internal sealed class LedgerAudit(string folder)
         height > Last!.Height
             ? $"Blocks are missing at the end: the last is {Last.Height}, and {witness} names block {height}. Copy them from another party."
             : null;
+
+    private IEnumerable<string> RunFindings()
+    {
+        if (IsFinished)
+        {
+            yield break;
+        }
+
+        yield return Failure ?? "It still runs, was stopped, or has crashed.";
+        if (Last!.Height > 0)
+        {
+            yield return "The blocks so far are valid.";
+        }
+    }
 
     private string ModelFinding()
     {

@@ -18,11 +18,4 @@ internal static class LedgerFailure
             throw new CliException(e is BookRefusalException ? $"This party stops sending: {e.Message}." : e.Message, ExitCode.Failed, e);
         }
     }
-
-    /// <inheritdoc cref="ExplainAsync(Task)"/>
-    public static async Task<T> ExplainAsync<T>(Task<T> running)
-    {
-        await ExplainAsync((Task)running);
-        return await running;
-    }
 }

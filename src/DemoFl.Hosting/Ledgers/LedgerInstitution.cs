@@ -113,7 +113,9 @@ internal sealed record LedgerInstitution
             Charge = Gate is null ? null : new LedgerBudget(Gate, terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
         };
         using var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        var unfinished = new UnfinishedLedger(Job.Rounds);
         await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
+        unfinished.Write(Folder);
         Announce(member.Address, member.Pages, Job.Task.DeclarationOf(Job).Sentence(Layout.Plain));
         var interrupted = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(member.Completion, interrupted) == interrupted)
@@ -121,8 +123,9 @@ internal sealed record LedgerInstitution
             return ExitCode.Interrupted;
         }
 
-        await LedgerFailure.ExplainAsync(member.Completion);
+        await unfinished.RecordFailureAsync(Folder, member.Completion);
         string model = recorder.Export(member.State);
+        UnfinishedLedger.Remove(Folder);
         string? stopped = Stop?.ReasonAt(member.State);
         if (stopped is null)
         {

@@ -49,16 +49,13 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             var lines = new LedgerLines(output, json, data.Test);
             var model = LedgerModel.For(terms, LedgerJob.TaskOf(job), data.Train);
             using var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
-            if (recorder.Height > start.State.Height)
-            {
-                string missing = $"blocks {start.State.Height + 1} to {recorder.Height} are missing. New ones spend their epsilon again.";
-                DiagnosticSink.Report(LedgerCodes.BlocksMissing.Of(missing));
-            }
-
+            RequireBlocks(start.State, recorder.Height);
             lines.Warn(LedgerWarnings.OfNoise(job, terms, data.Train.Count / terms.DataHolders));
-            var state = await LedgerFailure.ExplainAsync(
-                LocalLedger.RunUntilAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation)
-            );
+            var unfinished = new UnfinishedLedger(job.Rounds);
+            unfinished.Write(options.Folder);
+            var running = LocalLedger.RunUntilAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation);
+            await unfinished.RecordFailureAsync(options.Folder, running);
+            var state = await running;
             string exported = recorder.Export(state);
             string? stopped = stop?.ReasonAt(state);
             if (stopped is null && state.Height >= job.Rounds)
@@ -102,6 +99,26 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
         return start;
     }
 
+    /// <summary>Blocks that replace lost ones draw new noise, so the ledger would state less epsilon than it has spent.</summary>
+    private void RequireBlocks(LedgerState last, long signed)
+    {
+        // A crash during a reorganisation leaves the signed block among the orphans.
+        if (signed <= last.Height || _ledger.Forks().Contains(signed))
+        {
+            return;
+        }
+
+        string missing = $"blocks {last.Height + 1} to {signed} are missing";
+        if (last.Terms.SpentAfter(signed) is not null)
+        {
+            throw new InvalidDataException(
+                $"{options.Folder}: {missing}, and new ones would spend their epsilon again. Restore the blocks from a copy."
+            );
+        }
+
+        DiagnosticSink.Report(LedgerCodes.BlocksMissing.Of($"{missing}, and are written again."));
+    }
+
     private Holder HolderOf(int index, IdentityKey key, Dataset examples)
     {
         if (index < job.Garbage)
@@ -120,6 +137,11 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     private int End(LedgerState state, string? stopped, string model, LedgerLines lines, string report)
     {
         bool isDone = stopped is not null || state.Height >= job.Rounds;
+        if (isDone)
+        {
+            UnfinishedLedger.Remove(options.Folder);
+        }
+
         var facts = new JsonObject
         {
             ["job"] = new JsonObject(job.Texts.Select(j => KeyValuePair.Create(j.Key, (JsonNode?)j.Value))),

@@ -30,7 +30,16 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
             validated = settings.Judge.Judge(before, found);
         }
 
-        if (!settings.Holder.Accepts(validated.Objection))
+        // A vote is on the tip's successor. A block after another parent can be valid, but committing it would rewrite the chain.
+        bool hasVotes = settings.Terms.Writers.HasVotes;
+        if (hasVotes && validated.Block.Head.Previous != chain.State.Last)
+        {
+            return BlockVerdict.Missing;
+        }
+
+        // A Byzantine party can vote for an invalid block, but cannot adopt one: it has no next state.
+        bool isAccepted = hasVotes ? settings.Holder.Accepts(validated.Objection) : validated.Next is not null;
+        if (!isAccepted)
         {
             Refuse(validated);
             return BlockVerdict.Wrong;

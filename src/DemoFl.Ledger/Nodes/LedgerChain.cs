@@ -23,6 +23,7 @@ public sealed class LedgerChain
         _memory = memory;
         _validator = judge;
         _observer = observer;
+        judge.Serve(this);
     }
 
     /// <summary>State at the tip.</summary>

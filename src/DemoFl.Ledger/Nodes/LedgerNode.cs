@@ -336,7 +336,13 @@ public sealed class LedgerNode
                 return Task.FromResult<Action?>(null);
             }
 
-            _settings.Judge.Judge(state, new Block(head, vectors, 0, [.. Terms.Writers.Vouch(head, _settings.Holder)]));
+            var written = _settings.Judge.Judge(state, new Block(head, vectors, 0, [.. Terms.Writers.Vouch(head, _settings.Holder)]));
+            if (written.Next is null && !Terms.Writers.HasVotes)
+            {
+                // A Byzantine miner announces its invalid block, and goes on from the next valid one.
+                return Task.FromResult<Action?>(() => Say(head.Title));
+            }
+
             return Task.FromResult<Action?>(() => Step(new BlockInput.Written(head.Title)));
         });
     }

@@ -15,6 +15,8 @@ internal sealed record ProofOfWorkRule(TimeSpan Interval) : WriterRule
 
     internal override bool IsLongWork => true;
 
+    internal override bool HasVotes => false;
+
     internal override int DeepestFork => 100;
 
     internal override IBlockMachine Begin(BlockRules rules, IReadOnlyList<BlockMessage.Found> chain, BlockPromise? promise) =>

@@ -8,6 +8,8 @@ internal sealed record RoundRobinRule : WriterRule
 {
     internal override bool IsLongWork => false;
 
+    internal override bool HasVotes => true;
+
     internal override int DeepestFork => 1;
 
     internal override IBlockMachine Begin(BlockRules rules, IReadOnlyList<BlockMessage.Found> chain, BlockPromise? promise) =>

@@ -75,6 +75,9 @@ public abstract record WriterRule
     /// <summary>Whether producing a block needs a dedicated thread.</summary>
     internal abstract bool IsLongWork { get; }
 
+    /// <summary>Whether parties vote on a block of the next height. Otherwise each adopts the blocks that it accepts at once.</summary>
+    internal abstract bool HasVotes { get; }
+
     /// <summary>Maximum reorganisation depth, in blocks.</summary>
     internal abstract int DeepestFork { get; }
 

@@ -22,7 +22,7 @@ internal sealed record EscrowOrder(
     /// <summary>Derives every parameter from the signed request and consents.</summary>
     public static EscrowOrder Of(Sale sale)
     {
-        var request = sale.Request;
+        var request = sale.AsStarted;
         var terms = sale.Terms;
         BigInteger validatorFee = request.PartOf(request.ValidatorsPart) / terms.Validators.Count;
         BigInteger FloorOf(Account owner) => BigInteger.Max(request.MinimumReward, sale.Consents[owner].LeastPay);

@@ -65,6 +65,12 @@ public sealed record ModelRequest
     /// <summary>Number of participating owners.</summary>
     public int Owners { get; init; } = 5;
 
+    /// <summary>
+    /// Whether the minimum reward is split among the owners who take part, who may be fewer than <see cref="Owners"/>. A member sets it
+    /// when it orders. Stored requests lack it, and their IDs in the contract follow from the pay that they were signed with.
+    /// </summary>
+    public bool PaysByParticipants { get; init; }
+
     /// <summary>Number of gradient descent steps.</summary>
     public int Steps { get; init; } = 100;
 

@@ -58,6 +58,9 @@ public sealed class Sale
     /// <summary>Number of models trained: the joint model, plus one per trainer to measure its contribution.</summary>
     public int Models => Terms.Trainers.Count + 1;
 
+    /// <summary>The request for the owners who take part, from which their pay follows.</summary>
+    internal ModelRequest AsStarted => Request.PaysByParticipants ? Request with { Owners = Consents.Count } : Request;
+
     /// <summary>Training parameters for these columns.</summary>
     internal static RegressionOrder OrderOf(ModelColumns columns, ModelRequest request, double rowSize) =>
         request.RampsMomentum

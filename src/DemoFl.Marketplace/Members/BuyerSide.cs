@@ -33,7 +33,7 @@ internal sealed class BuyerSide
 
     /// <summary>Orders a model. Key generation takes a few seconds.</summary>
     /// <exception cref="InvalidDataException">The order is invalid, or the market rejects it.</exception>
-    public async Task<string> OrderAsync(ModelRequest draft, bool needsOldOwners, CancellationToken stop)
+    public async Task<string> OrderAsync(ModelRequest draft, bool needsOldOwners, IReadOnlyList<string> ownersDifferIn, CancellationToken stop)
     {
         draft = draft with
         {
@@ -42,6 +42,7 @@ internal sealed class BuyerSide
             Buyer = _links.Account,
             BuyerName = needsOldOwners ? _links.Name + EarlierMembers.NameSuffix : _links.Name,
             BuyerAssignsRoles = DrawRoles is not null,
+            PaysByParticipants = true,
         };
         draft.Check();
         BigInteger there = await _links.Wallet.Chain.BalanceOfAsync(_links.Account, stop);
@@ -59,6 +60,7 @@ internal sealed class BuyerSide
         var order = new OwnOrder(request.Id(), request, null, BuyerMemory.None, null)
         {
             Listings = await ListingsAsync(draft.Columns(), stop),
+            OwnersDifferIn = ownersDifferIn,
         };
         _links.Folder.KeepKey(order.Sale, key);
         _links.Folder.Keep(order);
@@ -201,6 +203,12 @@ internal sealed class BuyerSide
 
             // An owner may have listed its dataset after the order.
             var listings = (order.Listings ?? []).UnionBy(await ListingsAsync(sale.Columns, stop), listing => listing.Owner);
+            var ofParticipants = new OfferedColumns(listings.Where(listing => terms.Consents.ContainsKey(listing.Owner)));
+            if (new ColumnDifferences(ofParticipants, sale.Columns, order.OwnersDifferIn ?? []).RefusalOfUnits is { } refusal)
+            {
+                throw sale.Request.HasGuarantees ? new SaleFailedException(refusal) : new InvalidDataException(refusal);
+            }
+
             order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text, start), Listings = [.. listings] });
         }
 

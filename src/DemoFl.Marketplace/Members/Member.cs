@@ -96,17 +96,12 @@ public sealed class Member : IAsyncDisposable
 
     /// <summary>Changes a dataset's policy.</summary>
     /// <exception cref="KeyNotFoundException">There is no such table.</exception>
-    public async Task ChangeAsync(string table, OwnerRules rules, CancellationToken stop)
+    public Task ChangeAsync(string table, OwnerRules rules, CancellationToken stop)
     {
-        await _owner.ShareAsync(
-            (_owner.Tables.FirstOrDefault(t => t.Id == table) ?? throw new KeyNotFoundException()) with
-            {
-                Rules = rules,
-            },
-            rows: null,
-            stop
-        );
+        stop.ThrowIfCancellationRequested();
+        _owner.Change(table, rules);
         _worker.Ring();
+        return Task.CompletedTask;
     }
 
     /// <summary>Withdraws a dataset from the market.</summary>
@@ -156,13 +151,21 @@ public sealed class Member : IAsyncDisposable
     /// <summary>Orders a model.</summary>
     /// <returns>The sale's ID.</returns>
     /// <exception cref="InvalidDataException">The order is invalid; the message says why.</exception>
-    public async Task<string> OrderAsync(ModelRequest draft, CancellationToken stop)
+    public Task<string> OrderAsync(ModelRequest draft, CancellationToken stop) => OrderAsync(draft, ownersDifferIn: [], stop);
+
+    /// <summary>Orders a model, and declares the columns in which the owners' categories or scales really differ.</summary>
+    internal async Task<string> OrderAsync(ModelRequest draft, IReadOnlyList<string> ownersDifferIn, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(draft);
         var offered = await OfferedAsync(stop);
         var columns = draft.Columns();
+        if (new ColumnDifferences(offered, columns, ownersDifferIn).Refusal is { } refusal)
+        {
+            throw new InvalidDataException(refusal);
+        }
+
         draft = draft with { RampsMomentum = offered.AllowsRamp(columns, _links.Client.Facts) };
-        string sale = await _buyer.OrderAsync(draft, offered.NeedsOldOwners(columns, draft.Owners), stop);
+        string sale = await _buyer.OrderAsync(draft, offered.NeedsOldOwners(columns, draft.Owners), ownersDifferIn, stop);
         _worker.Ring();
         return sale;
     }
@@ -182,7 +185,8 @@ public sealed class Member : IAsyncDisposable
         _worker.Ring();
     }
 
-    /// <summary>Declines a request on the user's behalf.</summary>
+    /// <summary>Declines a request on the user's behalf. The decision is stored.</summary>
+    /// <exception cref="InvalidDataException">This member has consented already.</exception>
     public void Decline(string sale)
     {
         _owner.Decline(Known(sale));
@@ -244,6 +248,7 @@ public sealed class Member : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _worker.DisposeAsync();
+        _owner.Dispose();
         _links.Dispose();
     }
 

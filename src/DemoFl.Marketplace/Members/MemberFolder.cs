@@ -6,7 +6,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>A member's storage: account key, datasets, consents, and purchased models with their keys.</summary>
+/// <summary>A member's storage: account key, datasets, decisions on requests, and purchased models with their keys.</summary>
 internal sealed class MemberFolder
 {
     public const string KeyFile = "account.key";
@@ -51,14 +51,18 @@ internal sealed class MemberFolder
         }
     }
 
+    /// <summary>The IDs of the sales that a user has declined.</summary>
+    public string[] Declined => File.Exists(DeclinedFile) ? File.ReadAllLines(DeclinedFile) : [];
+
     private string MarketFile => Path.Combine(_path, "market");
 
     private string BuyersFile => Path.Combine(_path, "buyers");
 
-    public void AddBuyer(Account buyer) =>
-        DurableFile.Write(BuyersFile, file =>
-            file.Write(System.Text.Encoding.ASCII.GetBytes(string.Concat(KnownBuyers.Append(buyer).Distinct().Select(a => $"{a}\n"))))
-        );
+    private string DeclinedFile => Path.Combine(_path, "declined");
+
+    public void AddBuyer(Account buyer) => WriteLines(BuyersFile, KnownBuyers.Append(buyer).Select(account => $"{account}"));
+
+    public void AddDeclined(string sale) => WriteLines(DeclinedFile, Declined.Append(sale));
 
     public IEnumerable<OwnTable> Tables => ReadAll("tables", "table.json", MemberJson.Default.OwnTable);
 
@@ -87,7 +91,14 @@ internal sealed class MemberFolder
 
     public void Change(OwnTable table) => Write(Path.Combine(_path, "tables", table.Id, "table.json"), table, MemberJson.Default.OwnTable);
 
-    public void Forget(OwnTable table) => Directory.Delete(Path.Combine(_path, "tables", table.Id), recursive: true);
+    /// <summary>Deletes a dataset. Its record goes first, so that a crash cannot leave it shared.</summary>
+    public void Forget(OwnTable table)
+    {
+        string folder = Path.Combine(_path, "tables", table.Id);
+        File.Delete(Path.Combine(folder, "table.json"));
+        DurableFile.SyncDirectory(folder);
+        Directory.Delete(folder, recursive: true);
+    }
 
     public void Keep(AgreedSale agreed) =>
         Write(Path.Combine(_path, "agreed", $"{agreed.Sale}.json"), agreed, MemberJson.Default.AgreedSale);
@@ -112,6 +123,12 @@ internal sealed class MemberFolder
 
     private static void Write<T>(string path, T content, JsonTypeInfo<T> form) =>
         DurableFile.Write(path, file => JsonSerializer.Serialize(file, content, form), SecretMode);
+
+    private static void WriteLines(string path, IEnumerable<string> lines)
+    {
+        string text = string.Concat(lines.Distinct().Select(line => $"{line}\n"));
+        DurableFile.Write(path, file => file.Write(System.Text.Encoding.ASCII.GetBytes(text)));
+    }
 
     private IEnumerable<T> ReadAll<T>(string part, string file, JsonTypeInfo<T> form)
     {
@@ -159,6 +176,9 @@ internal sealed record OwnOrder(string Sale, SignedText Request, OrderedSale? Or
 
     /// <summary>The listings with the order's columns, up to its payment. They may be withdrawn later. Null if none were stored.</summary>
     public IReadOnlyList<SharedTable>? Listings { get; init; }
+
+    /// <summary>The columns in which the buyer has declared that the owners' categories or scales really differ, or null.</summary>
+    public IReadOnlyList<string>? OwnersDifferIn { get; init; }
 
     /// <summary>Shows only the sale's ID.</summary>
     public override string ToString() => Sale;

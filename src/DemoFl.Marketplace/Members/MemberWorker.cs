@@ -64,7 +64,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     private async Task PollSalesAsync(CancellationToken stop)
     {
         await links.MeetAsync(stop);
-        await owner.ShareAllAsync(stop);
+        await owner.Listings.AnnounceAsync(stop);
         _salesProblem = null;
         Ring();
         long version = 0,
@@ -128,6 +128,10 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
         if (_salesProblem is null)
         {
             await links.Client.AnnounceAsync(new MemberFacts(links.Name), stop);
+            if (owner.Listings.AreOutdated)
+            {
+                await owner.Listings.AnnounceAsync(stop);
+            }
         }
     }
 

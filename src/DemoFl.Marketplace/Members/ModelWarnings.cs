@@ -17,12 +17,6 @@ internal static class ModelWarnings
     /// <summary>Row counts have two significant digits, so rounding alone can lose a tenth.</summary>
     private const double LeastShareOfRows = 0.85;
 
-    /// <summary>Skewed columns in one unit often have scales that differ tenfold.</summary>
-    private const double LargestScaleRatio = 15;
-
-    /// <summary>The distance between two owners' centres, over the sum of their scales.</summary>
-    private const double LargestDistance = 1.6;
-
     /// <summary>The warnings for the buyer, as far as the sale has come.</summary>
     public static IEnumerable<Diagnostic> Of(KnownSale sale, OwnOrder? order)
     {
@@ -33,7 +27,8 @@ internal static class ModelWarnings
 
         var listings = order.Listings ?? [];
         var consents = sale.Agreed?.Consents.Values ?? sale.Consents;
-        List<Diagnostic?> warnings = [OfUnits(new(listings), sale.Columns), OfDroppedRows(listings, consents, sale.Request.Sample)];
+        var differences = new ColumnDifferences(new(listings), sale.Columns, order.OwnersDifferIn ?? []);
+        List<Diagnostic?> warnings = [.. differences.Warnings(includesEvident: true), OfDroppedRows(listings, consents, sale.Request.Sample)];
 
         // Under the first contract, the first error is that of random weights.
         if (sale is { Request.HasGuarantees: true, Agreed: { } terms, Facts.Found: { } found })
@@ -44,27 +39,6 @@ internal static class ModelWarnings
         }
 
         return warnings.OfType<Diagnostic>();
-    }
-
-    /// <summary>Every listed owner counts: even one that does not take part widens the order's scale, which slows training.</summary>
-    public static Diagnostic? OfUnits(OfferedColumns offered, ModelColumns columns)
-    {
-        var differences = new List<string>();
-        foreach (var field in columns.Schema.Fields.Where(field => field.IsNumeric))
-        {
-            if (DifferenceOf([.. offered.ScalesOf(field, columns)]) is { } difference)
-            {
-                differences.Add($"'{field.Name}' is {difference}");
-            }
-        }
-
-        return differences.Count == 0
-            ? null
-            : MarketCodes.UnitsDiffer.Of(
-                $"The owners differ in their units or in their populations: {string.Join("; ", differences)}. Ask them which it is. "
-                    + "Different units make the model and the pay by contribution wrong, so have the datasets shared again in one unit. "
-                    + "With different populations the model is valid, but its error and the pay depend on which owners validate."
-            );
     }
 
     public static Diagnostic? OfDroppedRows(IEnumerable<SharedTable> listings, IEnumerable<OwnerConsent> consents, double sample)
@@ -151,17 +125,5 @@ internal static class ModelWarnings
                     + "Order with fewer features or more owners."
             )
             : null;
-    }
-
-    private static string? DifferenceOf(OwnerScale[] owners)
-    {
-        OwnerScale[] sorted = [.. owners.OrderBy(owner => owner.Usual.Spread)];
-        var scaled = sorted.Zip(sorted.Skip(1)).Where(pair => pair.Second.Usual.Spread > LargestScaleRatio * pair.First.Usual.Spread);
-        var pairs = sorted.SelectMany(_ => sorted, (low, high) => (Low: low, High: high));
-        var shifted = pairs.Where(pair => IsFarBelow(pair.Low.Usual, pair.High.Usual));
-        return scaled.Concat(shifted).Select(pair => $"{Shown(pair.Item1)}, but {Shown(pair.Item2)}").FirstOrDefault();
-
-        static bool IsFarBelow(Usual low, Usual high) => high.Centre - low.Centre > LargestDistance * (low.Spread + high.Spread);
-        static string Shown(OwnerScale own) => Invariant($"about {own.Usual.Centre + 0.0:g12} ± {own.Usual.Spread:g12} at {own.Owner}");
     }
 }

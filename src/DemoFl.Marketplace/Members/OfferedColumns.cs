@@ -73,6 +73,13 @@ internal sealed class OfferedColumns
         }
     }
 
+    /// <summary>The listed categories of one of a model's columns, for each of <see cref="TablesFor"/>.</summary>
+    public IEnumerable<OwnerCategories> CategoriesOf(SchemaField field, ModelColumns columns)
+    {
+        string key = ColumnMerge.KeyOf(field);
+        return Having(columns).Select(listing => new OwnerCategories(listing.Table.OwnerName, listing.Fields[key].Levels));
+    }
+
     /// <summary>The names of a model's columns that some owner lists as a tick box: a binary column with an indicator.</summary>
     public IEnumerable<string> TickBoxesOf(ModelColumns columns)
     {
@@ -153,3 +160,6 @@ internal sealed class OfferedColumns
 
 /// <summary>An owner's name, and its published centre and scale of a column.</summary>
 internal sealed record OwnerScale(string Owner, Usual Usual);
+
+/// <summary>An owner's name, and its categories of a column.</summary>
+internal sealed record OwnerCategories(string Owner, IReadOnlyList<string> Categories);

@@ -43,11 +43,12 @@ public sealed record OwnTable(
         return new OwnTable(id, name, schema.ToJson(), usual, rows, salt, rules) { Duplicates = DuplicateRows.CountIn(path) };
     }
 
-    /// <summary>Whether the dataset has all requested columns.</summary>
+    /// <summary>Whether the dataset has all requested columns, and no category that the request lacks.</summary>
     internal bool Has(ModelColumns columns)
     {
         var own = TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)).Fields.Where(f => f.Type != FieldType.Text);
-        return own.Select(ColumnMerge.KeyOf).ToHashSet().IsSupersetOf(columns.Schema.Fields.Select(ColumnMerge.KeyOf));
+        bool hasColumns = own.Select(ColumnMerge.KeyOf).ToHashSet().IsSupersetOf(columns.Schema.Fields.Select(ColumnMerge.KeyOf));
+        return hasColumns && UnknownCategory(own, columns) is null;
     }
 
     /// <summary>The reason why a dataset with all the requested names does not match; null if it matches, or lacks a name.</summary>
@@ -57,8 +58,13 @@ public sealed record OwnTable(
         var ownNames = own.Select(f => NameKey.Of(f.Name));
         bool lacksName = columns.Schema.Fields.ExceptBy(ownNames, f => NameKey.Of(f.Name)).Any();
         var other = columns.Schema.Fields.ExceptBy(own.Select(ColumnMerge.KeyOf), ColumnMerge.KeyOf).FirstOrDefault();
-        return lacksName || other is null
-            ? null
+        if (lacksName)
+        {
+            return null;
+        }
+
+        return other is null
+            ? UnknownCategory(own, columns)
             : $"'{other.Name}' has another type or unit in your dataset '{Name}'. Share it again with the schema of another listing.";
     }
 
@@ -82,6 +88,23 @@ public sealed record OwnTable(
     /// <summary>The consent for some of this dataset's rows. Its row count is the owner's weight in training and validation.</summary>
     internal OwnerConsent WithoutDuplicates(OwnerConsent consent, int rows) =>
         Duplicates == 0 ? consent : consent with { Rows = Math.Max(1, Rounded(rows * (Rows - Duplicates) / Rows)) };
+
+    /// <summary>Describes a category that the request would read as a blank, as after a late listing; null if there is none.</summary>
+    private string? UnknownCategory(IEnumerable<SchemaField> own, ModelColumns columns)
+    {
+        var byKey = own.ToLookup(ColumnMerge.KeyOf);
+        foreach (var field in columns.Schema.Fields)
+        {
+            var categories = byKey[ColumnMerge.KeyOf(field)].SelectMany(mine => mine.Levels);
+            if (categories.FirstOrDefault(category => ColumnMerge.IndexOf(field, category) < 0) is { } unknown)
+            {
+                return $"The request does not know the category '{unknown}' of '{field.Name}' in your dataset '{Name}'. "
+                    + "Share it again with the schema of another listing, or ask the buyer to order again now that it is listed.";
+            }
+        }
+
+        return null;
+    }
 
     private static long Rounded(long rows)
     {

@@ -3,13 +3,19 @@ using DemoFl.Market;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>A member's data owner role: lists datasets and consents to requests. Thread-safe.</summary>
-internal sealed partial class OwnerSide
+/// <summary>
+/// A member's data owner role: lists datasets and consents to requests. Each decision is stored before it takes effect, and holds whether
+/// or not the market answers. Thread-safe.
+/// </summary>
+internal sealed partial class OwnerSide : IDisposable
 {
+    /// <summary>Orders the decisions, so that a consent cannot overtake a refusal, a withdrawal or a change of rules.</summary>
+    private readonly Lock _deciding = new();
+
     private readonly MemberContext _links;
     private readonly ConcurrentDictionary<string, OwnTable> _tables;
     private readonly ConcurrentDictionary<string, AgreedSale> _agreed;
-    private readonly ConcurrentDictionary<string, byte> _declined = [];
+    private readonly ConcurrentDictionary<string, byte> _declined;
 
     /// <exception cref="InvalidDataException">A file of the folder is damaged.</exception>
     public OwnerSide(MemberContext links)
@@ -17,61 +23,65 @@ internal sealed partial class OwnerSide
         _links = links;
         _tables = new ConcurrentDictionary<string, OwnTable>(links.Folder.Tables.ToDictionary(t => t.Id));
         _agreed = new ConcurrentDictionary<string, AgreedSale>(links.Folder.Agreed.ToDictionary(a => a.Sale));
+        _declined = new ConcurrentDictionary<string, byte>(links.Folder.Declined.ToDictionary(sale => sale, _ => (byte)0));
+        Listings = new OwnListings(links, () => _tables.Values);
     }
+
+    public OwnListings Listings { get; }
 
     public IEnumerable<OwnTable> Tables => _tables.Values.OrderBy(t => t.Name, StringComparer.Ordinal);
 
-    /// <summary>Shares a dataset or changes its policy.</summary>
-    public async Task ShareAsync(OwnTable table, string? rows, CancellationToken stop)
+    /// <summary>Shares a dataset with a copy of the file of its rows.</summary>
+    /// <exception cref="InvalidDataException">The market rejects the listing. The dataset is then not shared.</exception>
+    public async Task ShareAsync(OwnTable table, string rows, CancellationToken stop)
     {
         // The server would reject the name, and with it every later announcement of this owner's datasets.
         table = table with { Name = Desk.MemberDirectory.Named(table.Name) };
-        if (rows is null)
-        {
-            _links.Folder.Change(table);
-        }
-        else
-        {
-            _links.Folder.Keep(table, rows);
-        }
-
+        _links.Folder.Keep(table, rows);
         _tables[table.Id] = table;
-        await _links.Client.ShareAsync(table.Shown(), stop);
-    }
-
-    /// <summary>Re-announces all datasets, since the server does not persist listings.</summary>
-    public async Task ShareAllAsync(CancellationToken stop)
-    {
-        foreach (var table in _tables.Values)
+        try
         {
-            await _links.Client.ShareAsync(table.Shown(), stop);
+            await AnnounceAsync(stop);
+        }
+        catch (InvalidDataException)
+        {
+            Forget(table.Id);
+            throw;
         }
     }
 
-    /// <summary>Withdraws a dataset, unless an unfinished sale uses it.</summary>
+    /// <summary>Changes a dataset's policy, which is not part of its listing.</summary>
+    /// <exception cref="KeyNotFoundException">There is no such dataset.</exception>
+    public void Change(string table, OwnerRules rules)
+    {
+        using var scope = _deciding.EnterScope();
+        var changed = _tables[table] with { Rules = rules };
+        _links.Folder.Change(changed);
+        _tables[table] = changed;
+    }
+
+    /// <summary>Withdraws a dataset, unless a sale that is known to be unfinished uses it.</summary>
     /// <exception cref="InvalidDataException">A sale still needs it.</exception>
     public async Task WithdrawAsync(string table, IEnumerable<KnownSale> sales, CancellationToken stop)
     {
-        if (
-            sales.Any(s =>
-                s.Facts.Stage is not (SaleStage.Paid or SaleStage.Ended)
-                && _agreed.TryGetValue(s.Id, out var agreed)
-                && agreed.Table == table
-            )
-        )
+        lock (_deciding)
         {
-            throw new InvalidDataException("A sale that you agreed to still uses this dataset. Withdraw it after the sale ends.");
+            var unfinished = sales.Where(sale => sale.Facts.Stage is not (SaleStage.Paid or SaleStage.Ended));
+            if (unfinished.Any(sale => AgreedTo(sale.Id)?.Table == table))
+            {
+                throw new InvalidDataException("A sale that you agreed to still uses this dataset. Withdraw it after the sale ends.");
+            }
+
+            Forget(table);
         }
 
-        if (_tables.TryRemove(table, out var withdrawn))
-        {
-            await _links.Client.WithdrawAsync(table, stop);
-            _links.Folder.Forget(withdrawn);
-        }
+        await AnnounceAsync(stop);
     }
 
     /// <summary>A request's state, the matching dataset, and the reason if this owner does not take part.</summary>
-    public (RequestState State, OwnTable? Table, string? Why) StateOf(KnownSale sale)
+    public (RequestState State, OwnTable? Table, string? Why) StateOf(KnownSale sale) => StateOf(sale, _declined.ContainsKey(sale.Id));
+
+    private (RequestState State, OwnTable? Table, string? Why) StateOf(KnownSale sale, bool isDeclined)
     {
         if (_agreed.TryGetValue(sale.Id, out var agreed))
         {
@@ -104,7 +114,7 @@ internal sealed partial class OwnerSide
             return (RequestState.Waiting, null, mismatch ?? "You share no dataset with these columns.");
         }
 
-        if (_declined.ContainsKey(sale.Id))
+        if (isDeclined)
         {
             return (RequestState.Declined, table, "You declined.");
         }
@@ -127,21 +137,31 @@ internal sealed partial class OwnerSide
     }
 
     /// <summary>Declines a request. The owner can still consent while it is open.</summary>
-    public void Decline(KnownSale sale) => _declined[sale.Id] = 0;
-
-    /// <summary>Consents to a request on the user's behalf.</summary>
-    /// <exception cref="InvalidDataException">The request is not open to this owner, or its rows are unsuitable.</exception>
-    public async Task AgreeAsync(KnownSale sale, CancellationToken stop)
+    /// <exception cref="InvalidDataException">The owner has consented already.</exception>
+    public void Decline(KnownSale sale)
     {
-        _declined.TryRemove(sale.Id, out _);
-        var (state, table, why) = StateOf(sale);
-        if (state != RequestState.Ready)
+        using var scope = _deciding.EnterScope();
+        if (_agreed.ContainsKey(sale.Id))
         {
-            throw new InvalidDataException(why ?? "You have agreed already.");
+            throw new InvalidDataException(
+                "You or your rules have agreed to this request already, and a consent cannot be declined. "
+                    + "To stay out of the sale, stop this program until it has begun without you or is refunded."
+            );
         }
 
+        _links.Folder.AddDeclined(sale.Id);
+        _declined[sale.Id] = 0;
+    }
+
+    /// <summary>Consents to a request on the user's behalf, also to one that was declined.</summary>
+    /// <exception cref="InvalidDataException">The request is not open to this owner, or its rows are unsuitable.</exception>
+    public Task AgreeAsync(KnownSale sale, CancellationToken stop) => AgreeAsync(sale, isUnasked: false, stop);
+
+    private async Task AgreeAsync(KnownSale sale, bool isUnasked, CancellationToken stop)
+    {
+        var table = ReadyTable(sale, isUnasked);
         sale.Request.CheckKeyProof();
-        var rows = table!.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
+        var rows = table.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
         RowCheck.Require(sale.Columns, rows);
         if (!await _links.Wallet.CanPayAsync(0, ModelEscrow.OwnerGas, stop))
         {
@@ -160,11 +180,28 @@ internal sealed partial class OwnerSide
         var consent = SignedText.Of(terms, MarketJson.Default.OwnerConsent, _links.Key);
         var agreed = new AgreedSale(sale.Id, table.Id, consent);
 
-        // Persist before sending, so that a crash cannot lose a consent that the market has.
-        _links.Folder.Keep(agreed);
-        _links.Folder.AddBuyer(sale.Request.Buyer);
-        _agreed[sale.Id] = agreed;
-        await _links.Client.AgreeAsync(sale.Id, consent, stop);
+        lock (_deciding)
+        {
+            // Reading the rows takes time, in which the owner may have decided otherwise.
+            if (!ReferenceEquals(ReadyTable(sale, isUnasked), table))
+            {
+                throw new InvalidDataException("Your datasets or their rules have just changed. Read the request again.");
+            }
+
+            // Persist before sending, so that a crash cannot lose a consent that the market has.
+            _links.Folder.Keep(agreed);
+            _agreed[sale.Id] = agreed;
+            _links.Folder.AddBuyer(sale.Request.Buyer);
+        }
+
+        try
+        {
+            await _links.Client.AgreeAsync(sale.Id, consent, stop);
+        }
+        catch (MarketAwayException e) when (!isUnasked)
+        {
+            throw new MarketAwayException($"Your consent holds, and is sent when the market answers again. {e.Message}", e);
+        }
     }
 
     /// <summary>
@@ -175,7 +212,8 @@ internal sealed partial class OwnerSide
     {
         if (_agreed.TryGetValue(sale.Id, out var agreed))
         {
-            if (sale.Facts is { Stage: SaleStage.Asking, IsClosed: false } && !sale.Facts.Consents.Contains(agreed.Consent))
+            bool isLost = sale.Facts is { Stage: SaleStage.Asking, IsClosed: false } && !sale.Facts.Consents.Contains(agreed.Consent);
+            if (isLost && _tables.ContainsKey(agreed.Table))
             {
                 await _links.Client.AgreeAsync(sale.Id, agreed.Consent, stop);
             }
@@ -189,7 +227,7 @@ internal sealed partial class OwnerSide
         }
         else if (MayAgreeUnasked(sale))
         {
-            await AgreeAsync(sale, stop);
+            await AgreeAsync(sale, isUnasked: true, stop);
         }
         else if (_links.Client.Facts.CountsPricedOut() && IsPricedOut(sale))
         {
@@ -214,7 +252,7 @@ internal sealed partial class OwnerSide
     /// <summary>Reveals the secret for one set of consents only. A second draw would let the server choose the outcome.</summary>
     public SaleAnswer Reveal(KnownSale sale, DrawQuestion question)
     {
-        lock (_agreed)
+        lock (_deciding)
         {
             var agreed = _agreed[sale.Id];
             string draw = RoleDraw.IdOf(question.Consents);
@@ -227,6 +265,39 @@ internal sealed partial class OwnerSide
             _agreed[sale.Id] = agreed;
             return new DrawAnswer(RoleDraw.SecretOf(TableOf(agreed).Salt.Span, sale.Facts.Request));
         }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => Listings.Dispose();
+
+    /// <summary>Before the first contact, calls cannot be signed. The worker announces all datasets after it.</summary>
+    private Task AnnounceAsync(CancellationToken stop) => _links.HasMet ? Listings.AnnounceIfReachableAsync(stop) : Task.CompletedTask;
+
+    private void Forget(string table)
+    {
+        using var scope = _deciding.EnterScope();
+        if (_tables.TryGetValue(table, out var withdrawn))
+        {
+            _links.Folder.Forget(withdrawn);
+            _tables.TryRemove(table, out _);
+        }
+    }
+
+    /// <summary>The dataset with which this owner can consent now. Only a person can overrule a refusal.</summary>
+    private OwnTable ReadyTable(KnownSale sale, bool isUnasked)
+    {
+        var (state, table, why) = StateOf(sale, isDeclined: isUnasked && _declined.ContainsKey(sale.Id));
+        if (state != RequestState.Ready)
+        {
+            throw new InvalidDataException(why ?? "You have agreed already.");
+        }
+
+        if (isUnasked && table!.Rules.AsksAlways)
+        {
+            throw new InvalidDataException("Your rules now leave this request to a person.");
+        }
+
+        return table!;
     }
 
     private bool MayAgreeUnasked(KnownSale sale)

@@ -64,18 +64,19 @@ internal sealed class MemberRoutes(Member member)
         var columns = offered.Choose(request.Target, request.Columns);
         SharedTable[] able = [.. offered.OwnersFor(columns)];
         bool isOld = member.Links.Escrow is null || offered.NeedsOldOwners(columns, request.Owners ?? able.Length);
+        var differences = new ColumnDifferences(offered, columns, request.OwnersDifferIn ?? []);
         Diagnostic?[] checks =
         [
             isOld ? MarketCodes.NoGuarantees.Of($"An owner or the server has not upgraded. {EarlierMembers.Warning}") : null,
             SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns, offered.AllowsRamp(columns, member.Links.Client.Facts)),
-            ModelWarnings.OfUnits(offered, columns),
+            .. differences.Warnings(includesEvident: false),
         ];
         Diagnostic[] found = [.. checks.OfType<Diagnostic>()];
         var owners = able.Select(Of);
         var tooSmall = offered.TablesFor(columns).Except(able).Select(Of);
         int rowsNeeded = 2 * columns.Names.Count;
         string? warning = found is [] ? null : string.Join(' ', found.WarningTexts());
-        return new OrderCheckView([.. owners], [.. tooSmall], rowsNeeded, warning, found);
+        return new OrderCheckView([.. owners], [.. tooSmall], rowsNeeded, warning, found, differences.Refusal, [.. differences.Refused]);
     }
 
     private async Task<IdView> OrderAsync(OrderRequest wish, CancellationToken stop)
@@ -100,6 +101,7 @@ internal sealed class MemberRoutes(Member member)
                             : throw new InvalidDataException("The deadline must be within the next 30 days.")
                     ),
             },
+            wish.OwnersDifferIn ?? [],
             stop
         );
         return new IdView(id);

@@ -34,7 +34,13 @@ internal sealed record PreviewRequest(
 );
 
 /// <summary>Request to check an <see cref="OrderRequest"/>. Without a number of owners, it takes all.</summary>
-internal sealed record OrderCheckRequest(string Target, IReadOnlyList<string> Columns, int? Owners = null, int? Steps = null);
+internal sealed record OrderCheckRequest(
+    string Target,
+    IReadOnlyList<string> Columns,
+    int? Owners = null,
+    int? Steps = null,
+    IReadOnlyList<string>? OwnersDifferIn = null
+);
 
 /// <summary>Request to change the signed-in user's password.</summary>
 internal sealed record PasswordRequest(string Current, string Password);
@@ -51,6 +57,7 @@ internal sealed record PasswordRequest(string Current, string Password);
 /// <param name="LargestError">Largest RMSE at which the model is sold; null for no limit.</param>
 /// <param name="Steps">Number of training steps; null for the default.</param>
 /// <param name="MinimumPercent">Share of the price that the owners split as their minimum reward; null for the default.</param>
+/// <param name="OwnersDifferIn">The columns in which the owners' categories or scales really differ; null for none.</param>
 internal sealed record OrderRequest(
     string Title,
     string Purpose,
@@ -62,5 +69,6 @@ internal sealed record OrderRequest(
     double Sample = 1,
     double? LargestError = null,
     int? Steps = null,
-    double? MinimumPercent = null
+    double? MinimumPercent = null,
+    IReadOnlyList<string>? OwnersDifferIn = null
 );

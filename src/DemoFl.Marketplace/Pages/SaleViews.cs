@@ -11,7 +11,7 @@ internal static class SaleViews
 
     public static TermsView TermsOf(KnownSale sale, BigInteger leastPay)
     {
-        var request = sale.Request;
+        var request = sale.Agreed?.AsStarted ?? sale.Request;
         int validators = sale.Agreed?.Terms.Validators.Count ?? request.Validators;
         int owners = sale.Agreed?.Consents.Count ?? request.Owners;
         double marketFee = Units(request.PartOf(request.AggregatorPart));

@@ -131,7 +131,7 @@ internal sealed class ViewOfMember(Member member)
             Table = table?.Name,
             Target = target.Name,
             Columns = [.. sale.Columns.Schema.Fields.Where(f => f != target).Select(f => f.Name)],
-            Pay = Units(request.PayOfTrainer),
+            Pay = Units((sale.Agreed?.AsStarted ?? request).PayOfTrainer),
             Sample = request.Sample,
             Deadline = request.Deadline,
             Steps = sale.Facts.Steps,

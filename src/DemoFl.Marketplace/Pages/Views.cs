@@ -228,13 +228,15 @@ internal sealed record CollectionView(IReadOnlyList<ListedView> Datasets, IReadO
 
 internal sealed record ListedView(string Owner, string Name, long Rows, string? Schema = null);
 
-/// <summary>The owners that can take part in an order, and those with fewer rows than it needs.</summary>
+/// <summary>The owners that can take part in an order, those with fewer rows than it needs, and the columns that would refuse it.</summary>
 internal sealed record OrderCheckView(
     IReadOnlyList<ListedView> Owners,
     IReadOnlyList<ListedView> TooSmall,
     int RowsNeeded,
     string? Warning,
-    IReadOnlyList<Diagnostic> Diagnostics
+    IReadOnlyList<Diagnostic> Diagnostics,
+    string? Refusal,
+    IReadOnlyList<string> RefusedColumns
 );
 
 internal sealed record PersonView(string Id, string Name, bool IsYou);

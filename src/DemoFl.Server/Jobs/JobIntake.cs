@@ -17,6 +17,9 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
     private bool _isRepeat;
     private IEnumerable<string> _givenKeys = [];
 
+    /// <summary>The nodes, which report the rounds that their projects have left.</summary>
+    public required Presence.NodePresence Presence { get; init; }
+
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
     /// <exception cref="JobRefusedException">The upload is malformed.</exception>
     public async Task<JobSubmission> ReceiveAsync(IAsyncStreamReader<JobUpload> parts, CancellationToken cancellation)
@@ -91,7 +94,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         _parsed ??= desk.Read(request.Settings);
         TakeServerFiles(_parsed);
         var job = _parsed.Make(_scratch.Path);
-        if (job.Description.Objection is { } flaw)
+        if ((job.Description.Objection ?? ProjectRounds.ObjectionTo(job, Presence)) is { } flaw)
         {
             throw new JobRefusedException(flaw);
         }

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
@@ -147,6 +148,13 @@ internal sealed class JobLoop(
         try
         {
             job = await runner.LoadAsync(entry, stop);
+
+            // Jobs that were ahead in the queue may have spent the rounds that were left at the submission.
+            if (ProjectRounds.ObjectionTo(job, listener.Current.Presence) is { } objection && !MayHaveCommitted(entry))
+            {
+                return (JobState.Failed, new JobOutcome(Succeeded: false, objection, Checkpoint: null));
+            }
+
             _disk.Expect(job);
             return await RunTurnAsync(entry, job, stop);
         }
@@ -167,6 +175,10 @@ internal sealed class JobLoop(
             return (JobState.Failed, new JobOutcome(Succeeded: false, e.Message, Checkpoint: null));
         }
     }
+
+    /// <summary>After a crash or a failover, a job's entry lacks the rounds of its last turn.</summary>
+    private bool MayHaveCommitted(JobEntry entry) =>
+        _isFirstTurn || entry.RoundsCommitted > 0 || JobFolder.ProgressIn(store.FolderOf(entry.Number))?.CommittedRounds > 0;
 
     private async Task<(JobState, JobOutcome)> RunTurnAsync(JobEntry entry, Job loaded, CancellationToken stop)
     {

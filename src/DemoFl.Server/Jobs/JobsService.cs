@@ -260,7 +260,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         Caller caller, string verb, string detail, Func<JobIntake, Task<JobSubmission>> read, CancellationToken cancellation) =>
         ChangeAsync(async () =>
         {
-            using var intake = new JobIntake(book, desk, readers, caller, clock);
+            using var intake = new JobIntake(book, desk, readers, caller, clock) { Presence = Presence };
             var job = await intake.QueueAsync(await read(intake), cancellation);
             caller.Audit(verb, job, detail);
             return job;

@@ -309,7 +309,7 @@ public sealed class ProjectServiceTests
         await service.ApproveAsync("work=training,functions", "max-rounds=100000");
         await using var session = await service.OpenAsync();
         await service.CallAsync(session, shift: 0);
-        uint training = await service.SubmitAsync([.. Training, "rounds=100000"]);
+        uint training = await service.SubmitAsync([.. Training, "rounds=99000"]);
         await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] < 99_995);
 
         await service.StewardAsync("north", "--end");

@@ -2,6 +2,7 @@
 
 import { html, keyed } from '../console/draw.js'
 import { call, onSubmit } from '../pages/api.js'
+import { numberIn } from '../pages/numbers.js'
 import { ticked } from '../pages/parts.js'
 import { LIMITS, numberText } from './projects.js'
 
@@ -42,7 +43,7 @@ function limitField({ noun, used }, { scope, proposed }) {
   const most = proposed.limits[key]
   const use = used === null ? '' : `, with ${numberText(used)} used so far`
   return html('label', {}, name,
-    html('input', { type: 'number', name: key, required: '', min: 0, max: most, value: scope.limits[key] }),
+    html('input', { inputmode: 'numeric', name: key, required: '', value: scope.limits[key] }),
     hint(`${about} The proposal allows ${numberText(most)}${use}.`))
 }
 
@@ -74,8 +75,9 @@ function fieldsOf(project) {
 }
 
 /** A term that the form does not offer stays as it is. */
-function scopeIn({ elements }, { scope, limits }) {
-  const counts = limits.map(({ noun }) => LIMITS[noun].key).map(key => [key, elements[key].valueAsNumber])
+function scopeIn({ elements }, { scope, limits, proposed }) {
+  const countOf = ({ key, name }) => [key, numberIn(elements[key], name, { most: proposed.limits[key], isInteger: true })]
+  const counts = limits.map(({ noun }) => countOf(LIMITS[noun]))
   return {
     ...scope,
     analysts: ticked(elements.analysts),

@@ -51,7 +51,7 @@ internal sealed class ProjectFile
         Calls: 1_000,
         Numbers: 1_000_000,
         ReleasedRows: 0,
-        Rounds: 1_000
+        Rounds: 10_000
     );
 
     private readonly Dictionary<string, (string Text, SettingPlace Place)> _given = [];

@@ -91,7 +91,7 @@ internal static class ProjectKeys
         return KeptFields.Apply(
             job with
             {
-                Description = description with { Project = terms.Text, Objection = refusal },
+                Description = description with { Project = terms.Text, ProjectRounds = RoundNeed.Of(job, values), Objection = refusal },
             },
             values,
             announced

@@ -2,6 +2,7 @@
 
 import { html, keyed, set } from '../console/draw.js'
 import { call, onSubmit, tell } from './api.js'
+import { numberIn } from './numbers.js'
 import { columnBoxes, drawNotes, offerText, option, ticked } from './parts.js'
 import { currency, many } from './words.js'
 
@@ -33,18 +34,19 @@ function makeTable(table) {
 /** Form fields for a dataset's policy, with a function that reads them. */
 function rulesFields(rules) {
   const field = (label, input) => html('label', {}, label, input)
-  const pay = html('input', { type: 'number', min: 0, step: 'any', value: rules.leastPay })
+  const pay = html('input', { value: rules.leastPay })
   const purposes = html('input', { value: rules.purposes.join(', '), placeholder: 'research, public health' })
   const buyers = html('input', { value: rules.buyers.join(', '), placeholder: '0x…', spellcheck: 'false' })
   const asks = html('input', { type: 'checkbox', checked: rules.asksAlways ? '' : null })
   const words = input => input.value.split(',').map(word => word.trim()).filter(Boolean)
+  const leastPay = () => numberIn(pay, 'The least pay', { least: 0, isOptional: true }) ?? 0
   return {
     parts: [
       field(`Least pay for a completed training, in ${currency}; a buyer is told if its price is too low`, pay),
       field('Purposes: keywords, one of which must appear; empty for any', purposes),
       field('Buyers, by their accounts; empty for any', buyers), html('label', { class: 'check' }, asks, 'Ask me each time, and not only at a buyer’s first order'),
     ],
-    read: () => ({ leastPay: Number(pay.value), purposes: words(purposes), buyers: words(buyers), asksAlways: asks.checked }),
+    read: () => ({ leastPay: leastPay(), purposes: words(purposes), buyers: words(buyers), asksAlways: asks.checked }),
   }
 }
 

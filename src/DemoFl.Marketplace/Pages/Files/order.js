@@ -2,6 +2,7 @@
 
 import { html, set } from '../console/draw.js'
 import { call, onSubmit } from './api.js'
+import { numberIn } from './numbers.js'
 import { columnBoxes, option, ticked } from './parts.js'
 import { many } from './words.js'
 
@@ -9,6 +10,8 @@ const $ = id => document.getElementById(id)
 const NAMES_SHOWN = 8
 const OWNERS_PROPOSED = 10
 const some = names => names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? ', …' : '')
+const ownersWanted = () => numberIn($('owners'), 'The number of owners', { least: 3, most: 100, isInteger: true })
+const stepsWanted = () => numberIn($('train-steps'), 'The number of steps', { least: 1, most: 100, isInteger: true })
 let offers = null
 let turn = null
 
@@ -66,22 +69,57 @@ async function check() {
   if (!target || columns.length === 0) return say(target ? 'Choose at least one feature.' : '')
 
   const isTyped = $('owners').dataset.typed
-  const wanted = isTyped ? parseInt($('owners').value) : OWNERS_PROPOSED
-  const steps = parseInt($('train-steps').value)
-  const found = await call('POST', 'api/offers/check', { target, columns, owners: wanted, steps }).catch(refusal => ({ refusal }))
+  const found = await findOwners(target, columns, isTyped).catch(failure => ({ failure }))
   if (own !== turn) return
-  if (found.refusal) return say(found.refusal.message)
+  if (found.failure) return say(found.failure.message)
+  const { wanted } = found
   if (!isTyped) $('owners').value = Math.min(found.owners.length, wanted)
+  drawDifferences(found.refusedColumns)
   const small = found.tooSmall.map(d => ` ${d.owner} cannot: it has about ${d.rows} rows, and these features need ${found.rowsNeeded}.`)
   const waits = isTyped && wanted > found.owners.length ? ` An order for ${wanted} waits until more join, or until you start it.` : ''
   const able = `${many(found.owners.length, 'owner')} can take part: ${some(found.owners.map(d => d.owner))}.`
-  say(`${able} The order is open to every owner with these columns.${small.join('')}${waits}`, found.warning)
+  const warnings = [found.refusal, found.warning].filter(Boolean)
+  say(`${able} The order is open to every owner with these columns.${small.join('')}${waits}`, warnings.join(' '))
+}
+
+async function findOwners(target, columns, isTyped) {
+  const wanted = isTyped ? ownersWanted() : OWNERS_PROPOSED
+  const request = { target, columns, owners: wanted, steps: stepsWanted(), ownersDifferIn: ticked($('buy-differences')) }
+  return { wanted, ...await call('POST', 'api/offers/check', request) }
+}
+
+/** A box for each column that refuses the order, by which the buyer declares that its owners really differ. Ticked ones stay. */
+function drawDifferences(refused) {
+  const place = $('buy-differences')
+  for (const box of place.querySelectorAll('input:not(:checked)')) if (!refused.includes(box.value)) box.parentElement.remove()
+  const shown = [...place.querySelectorAll('input')].map(box => box.value)
+  for (const value of refused.filter(name => !shown.includes(name))) {
+    const text = `The owners really differ in “${value}”, and not only in their units or spelling`
+    place.append(html('label', { class: 'check' }, html('input', { type: 'checkbox', value }), text))
+  }
+}
+
+function orderOf() {
+  return {
+    title: $('title').value,
+    purpose: $('purpose').value,
+    target: $('target').value,
+    columns: ticked($('buy-columns')),
+    ownersDifferIn: ticked($('buy-differences')),
+    money: numberIn($('price'), 'The price', { least: 0.001 }),
+    owners: ownersWanted(),
+    minimumPercent: numberIn($('minimum'), 'The minimum reward', { least: 0, most: 70, isOptional: true }),
+    hours: numberIn($('hours'), 'The deadline', { least: 0.1, most: 720 }),
+    steps: stepsWanted(),
+    sample: $('trial').checked ? 0.2 : 1,
+    largestError: numberIn($('largest-error'), 'The quality threshold', { least: 0, isOptional: true }),
+  }
 }
 
 export function listen() {
   $('catalogue').addEventListener('change', drawColumns)
   $('owners').addEventListener('input', () => { $('owners').dataset.typed = 'yes' })
-  for (const id of ['buy-columns', 'target', 'owners', 'train-steps']) $(id).addEventListener('input', check)
+  for (const id of ['buy-columns', 'buy-differences', 'target', 'owners', 'train-steps']) $(id).addEventListener('input', check)
   for (const id of ['all-features', 'no-features']) {
     $(id).addEventListener('click', () => {
       for (const box of $('buy-columns').querySelectorAll('input')) box.checked = id === 'all-features'
@@ -92,12 +130,9 @@ export function listen() {
     const button = form.querySelector('button.main')
     set(button, { text: 'Generating its encryption key …' })
     try {
-      const { id } = await call('POST', 'api/orders', {
-        title: $('title').value, purpose: $('purpose').value, target: $('target').value, columns: ticked($('buy-columns')), money: Number($('price').value), owners: Number($('owners').value),
-        minimumPercent: $('minimum').value ? Number($('minimum').value) : null,
-        hours: Number($('hours').value), steps: Number($('train-steps').value), sample: $('trial').checked ? 0.2 : 1, largestError: $('largest-error').value ? Number($('largest-error').value) : null,
-      })
+      const { id } = await call('POST', 'api/orders', orderOf())
       form.reset()
+      $('buy-differences').replaceChildren()
       delete $('owners').dataset.typed
       offers = null
       location.hash = `#/models/${id}`

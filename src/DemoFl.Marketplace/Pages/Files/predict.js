@@ -1,7 +1,8 @@
 // Predicting with a purchased model: one case in a form, or an uploaded file.
 
 import { html, set } from '../console/draw.js'
-import { call, tell } from './api.js'
+import { call, Refusal, tell } from './api.js'
+import { numberIn } from './numbers.js'
 import { drawNotes, offerText, option } from './parts.js'
 import { many, number, precise, withUnit } from './words.js'
 
@@ -32,22 +33,33 @@ export async function openModel(id) {
 function fieldOf(inputs) {
   const [first] = inputs
   if (first.isDate) return html('input', { type: 'date' })
-  if (first.level === null) return html('input', { type: 'number', step: 'any', placeholder: `typical: ${number(first.usual)}` })
+  if (first.level === null) return html('input', { placeholder: `typical: ${number(first.usual)}` })
   const levels = [first.otherwise, ...inputs.map(input => input.level)].filter(level => level !== null)
   return html('select', {}, option('', 'unknown'), ...levels.map(level => option(level, level)))
 }
 
 function valueOf(input) {
   const field = opened.fields.get(input.column)
-  if (field.value === '') return input.usual
-  return input.level === null ? field.valueAsNumber / (input.isDate ? DAY_MS : 1) : Number(field.value === input.level)
+  if (field.validity.badInput) throw new Refusal(`${input.column} is not a whole date.`)
+  if (field.value.trim() === '') return input.usual
+  if (input.level !== null) return Number(field.value === input.level)
+  return input.isDate ? field.valueAsNumber / DAY_MS : numberIn(field, input.column)
 }
 
 function answer() {
+  try {
+    set($('answer'), { text: prediction() })
+  } catch (refusal) {
+    if (!(refusal instanceof Refusal)) throw refusal
+    set($('answer'), { text: refusal.message })
+  }
+}
+
+function prediction() {
   const { inputs, base, classes, target, unit } = opened.model
   const value = inputs.reduce((sum, input) => sum + input.adds * valueOf(input), base)
   const text = classes.length ? `score ${value.toFixed(2)}, nearer to “${classes[Number(value > 0.5)]}”` : `${precise(value)} ${unit ?? ''}`
-  set($('answer'), { text: `${target}: ${text}` })
+  return `${target}: ${text}`
 }
 
 function clearScores() {

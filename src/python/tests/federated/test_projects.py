@@ -85,7 +85,7 @@ def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service
     assert list(study.predict(cohort[:3], "line")["predicted"]) == pytest.approx(expected)
     trained = finish(analyst.submit(project="trial", rounds=2))
     assert len(trained.predict(cohort[:3])) == 3
-    wait_for(lambda: (project.sites().rounds < 1000).all(), "the sites' next reports")
+    wait_for(lambda: (project.sites().rounds < 10_000).all(), "the sites' next reports")
     assert analyst.project("trial").sites()[["state", "questions"]].values.tolist() == [["approved", 19]] * 3
 
     with Service(Path("other")) as other:

@@ -1,0 +1,52 @@
+using DemoFl.Cli.Commands.Job;
+
+namespace DemoFl.Cli.Tests.Projects;
+
+/// <summary>A job that cannot finish within its project's rounds spends none of them.</summary>
+public sealed class ProjectRoundsTests
+{
+    private static readonly string[] Trees = ["task=trees", "max-depth=2", "held-out=0"];
+
+    [Fact]
+    public async Task Job_NeedsMoreRoundsThanAreLeft_IsRefusedAndASmallerOneRuns()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=training", "max-rounds=30");
+        await RefusesAsync("needs 102 rounds, and the project trial has 30 left", [.. Trees, "rounds=50"]);
+        await RefusesAsync("the project trial has 30 left", "model=linear", "solver=sgd", "rounds=30");
+
+        await service.StewardAsync("north", "--set", "max-rounds=12");
+        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] == 12);
+        await RefusesAsync("needs 22 rounds, and the project trial has 12 left at north", [.. Trees, "rounds=10"]);
+        await service.AskAsync([.. Trees, "rounds=3"]);
+
+        async Task RefusesAsync(string words, params string[] keys)
+        {
+            var refusal = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(keys));
+            Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Job_ThatStopsFittingWhileItIsQueued_FailsBeforeItsFirst()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=training", "max-rounds=100000");
+        uint first = await service.SubmitAsync("model=linear", "solver=sgd", "evaluate=false", "rounds=40000");
+        uint second = await service.SubmitAsync([.. Trees, "rounds=30000"]);
+        await service.StewardAsync("north", "--set", "max-rounds=50000");
+        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] < 50_000);
+
+        await JobCommand.Create().RunAsync(["stop", $"{first}", .. service.Connection]);
+        await service.FailureAsync(second, "The job needs 60,002 rounds");
+        Assert.Equal(0u, (await service.EndOfAsync(second)).RoundsCommitted);
+    }
+
+    [Fact]
+    public async Task Job_ThatCanEndEarly_IsNotHeldToItsLongestRun()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync("work=training", "max-rounds=100");
+        await service.AskAsync("model=linear", "solver=lbfgs", "rounds=200");
+    }
+}
