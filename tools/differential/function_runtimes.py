@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import os
 import socket
 import statistics
 import subprocess
@@ -53,6 +54,10 @@ def results(sites: RuntimeSites) -> None:
         arguments = {"files": ":".join(map(str, [*secrets, sites.gates])), "port": listener.getsockname()[1]}
         reached = job.call("reached", arguments, returns={"files": 0.0, "listener": 0.0})
         assert reached == {"files": len(sites.names), "listener": 0}, f"each site may see only the gates, but the total is {reached}"
+        count = len(sites.names)
+        wanted = {"proxy": 0.0, "mount_readable": float(count), "mount_writable": 0.0, "shared_memory": float(count)}
+        found = job.call("surroundings", {"mounted": str(sites.mounted)}, returns=wanted)
+        assert found == wanted, found
     wait_for(lambda: not sites.leftovers(), "the end of the code")
 
 
@@ -137,9 +142,10 @@ def queue(sites: RuntimeSites) -> None:
     deadlines = {"call_deadline": deadline, "party_deadline": deadline, "gather_deadline": f"{GATHER_SECONDS}s"}
     with sites.open_approved(max_calls=2, **deadlines) as job, ThreadPoolExecutor() as pool:
         # The gather-deadline counts only until the first call is answered.
-        for exponent, seconds in ((1, GATHER_SECONDS), (2, 1.5 * IDLE_SECONDS)):
+        # Slurm queues a job for a partition that is down, and refuses one for a drained partition.
+        for exponent, seconds, state in ((1, GATHER_SECONDS, "DOWN"), (2, 1.5 * IDLE_SECONDS, "DRAIN")):
             wait_for(lambda: not sites.allocations(), "the idle job to give its allocation back")
-            output("scontrol", "update", "PartitionName=study", "State=DOWN")
+            output("scontrol", "update", "PartitionName=study", f"State={state}")
             try:
                 total = pool.submit(job.call, "power", {"exponent": exponent}, returns=0.0)
                 wait_for(lambda: "waits in its cluster's queue" in waiting(), "the analyst to read of the queue")
@@ -164,6 +170,40 @@ def killed_in_queue(sites: RuntimeSites) -> None:
             output("scontrol", "update", "PartitionName=study", "State=UP")
         sites.restart("slurm")
         assert math.isclose(total.result(JOB_SECONDS), sites.total_power(2))
+
+
+def time_limit(sites: RuntimeSites) -> None:
+    """A call gets one whole allocation after the rest of an earlier one, and then fails for the time."""
+    sites.forget_steps()
+    with sites.open_approved() as job, ThreadPoolExecutor() as pool:
+        job.call("power", {"exponent": 1}, returns=0.0)
+        arguments = {"beta": np.zeros(3), "gates": str(sites.gates), "step": 100}
+        sites.hold(100, "slurm").touch()
+        total = pool.submit(job.call, "newton", arguments, returns=NEWTON)
+        for allocation in (1, 2):
+            wait_for(lambda: sites.starts(100, "slurm") == allocation, "the call to begin")
+            running = output("squeue", "--noheader", "--states=RUNNING", "--format=%i").strip()
+            output("scontrol", "update", f"JobId={running}", "EndTime=now+2")
+        failure = str(total.exception(JOB_SECONDS))
+        assert "time limit of the site's cluster" in failure and sites.starts(100, "slurm") == 2, failure
+        sites.hold(100, "slurm").unlink()
+        job.call("newton", arguments, returns=NEWTON)
+    wait_for(lambda: not sites.leftovers(), "the end of the code")
+
+
+def groups(sites: RuntimeSites) -> None:
+    """Without capabilities, root's container reads another user's folder only through a group."""
+    group = 54321
+    folder = Path("of-group").absolute()
+    folder.mkdir(0o750)
+    os.chown(folder, group, group)
+    for name in ["podman", "apptainer"]:
+        config = json.loads(Path(f"{name}.yaml").read_text())
+        config["runtimes"]["study"]["folders"] = [str(folder)]
+        Path("group.yaml").write_text(json.dumps(config))
+        for members, words in (([], f"cannot read {folder}"), ([group], "runs a function in")):
+            checked = subprocess.run([*command(), "doctor", "--config=group.yaml"], capture_output=True, text=True, extra_groups=members)
+            assert words in " ".join(checked.stdout.split()), checked.stdout + checked.stderr
 
 
 def doctor(sites: RuntimeSites) -> None:

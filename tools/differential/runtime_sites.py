@@ -25,6 +25,21 @@ def reached(table, files, port):
     import os, socket
     with socket.socket() as client:
         return {"files": float(sum(map(os.path.exists, files.split(":")))), "listener": float(client.connect_ex(("127.0.0.1", port)) == 0)}
+
+@demofl.summed
+def surroundings(table, mounted):
+    import glob, os
+    def read(path):
+        try:
+            return pathlib.Path(path).read_bytes()
+        except OSError:
+            return b""
+    return {
+        "proxy": float(any(b"proxy-password" in read(path) for path in glob.glob("/proc/*/environ"))),
+        "mount_readable": float(read(f"{mounted}/weights") == b"1"),
+        "mount_writable": float(os.access(mounted, os.W_OK)),
+        "shared_memory": float(pathlib.Path("/dev/shm/batch").write_text("1")),
+    }
 '''
 
 
@@ -62,6 +77,12 @@ class RuntimeSites(Hospitals):
             "apptainer": {"python": "python3", "engine": "apptainer", "image": runtime_images.apptainer_image(root)},
         }
         shutil.rmtree(root)
+        self._set({"ftp_proxy": "http://node:proxy-password@127.0.0.1:1", "APPTAINER_HOME": str(self.folder)})
+        self.mounted = self.gates / "second disk"
+        self.mounted.mkdir()
+        output("mount", "--types=tmpfs", "tmpfs", str(self.mounted))
+        self.callback(output, "umount", "--lazy", str(self.mounted))
+        (self.mounted / "weights").write_text("1")
         start_cluster(self)
         (self.folder / "shared").mkdir(exist_ok=True)
         slurm = {"folder": str(self.folder / "shared"), "partition": "study", "time": "1h", "cpus": 1, "idle": f"{IDLE_SECONDS}s"}

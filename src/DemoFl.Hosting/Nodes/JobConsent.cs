@@ -323,8 +323,17 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
 
     private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(name, reason);
 
-    private NodeRefusedException Unfiled(Exception cause) =>
-        (Waiting with { MayPass = true }).ToException(name, $"it cannot ask for the plan's approval: {Refusals.Line(cause).TrimEnd('.')}");
+    /// <summary>A fault of the rows looks like a wait, because it depends on the data. A fault of the machine does not.</summary>
+    private NodeRefusedException Unfiled(Exception cause)
+    {
+        var holdup = cause switch
+        {
+            _ when SharedLogs.IsLoss(cause) => Holdup.DiskFault with { Told = DropReasons.LogLost },
+            IOException or UnauthorizedAccessException => Holdup.DiskFault,
+            _ => Waiting with { MayPass = true },
+        };
+        return holdup.ToException(name, $"it cannot ask for the plan's approval: {Refusals.Line(cause).TrimEnd('.')}");
+    }
 
     /// <summary>The request for one announcement and one version of the dataset, and that for the site's own figures, if any.</summary>
     private sealed record Review(Hash256 Job, DateTime? Written, OwnerRequest Request, OwnerRequest? Figures);

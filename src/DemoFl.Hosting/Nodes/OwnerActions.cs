@@ -14,8 +14,7 @@ internal sealed class OwnerActions(string state, string node, string person)
     {
         if (!Controls.IsPaused)
         {
-            Controls.Pause();
-            Log(node, $"The node {node}", "paused");
+            Make(node, $"The node {node}", "paused", Controls.Pause);
         }
     }
 
@@ -23,17 +22,21 @@ internal sealed class OwnerActions(string state, string node, string person)
     {
         if (Controls.IsPaused)
         {
-            Controls.Resume();
-            Log(node, $"The node {node}", "resumed");
+            Make(node, $"The node {node}", "resumed", Controls.Resume);
         }
     }
 
-    public void Leave(RunningJob job)
-    {
-        Controls.Leave(job);
-        Log(job.Run, job.Title, "left");
-    }
+    public void Leave(RunningJob job) => Make(job.Run, job.Title, "left", () => Controls.Leave(job));
 
-    private void Log(string id, string title, string outcome) =>
-        DecisionLog.Post(state, new OwnerDecision(node, id, title, outcome, person, Note: "", TimeProvider.System.GetUtcNow()));
+    private void Make(string id, string title, string outcome, Action apply)
+    {
+        var decision = new OwnerDecision(node, id, title, outcome, person, Note: "", TimeProvider.System.GetUtcNow());
+        DecisionLog.Make(state, decision, Apply);
+
+        bool Apply()
+        {
+            apply();
+            return true;
+        }
+    }
 }

@@ -8,6 +8,7 @@ using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Hosting.Projects;
 
@@ -377,7 +378,11 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
 
     private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(_name, reason);
 
-    private NodeRefusedException Unreadable(Exception cause) => Holdup.Unreadable.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
+    private NodeRefusedException Unreadable(Exception cause)
+    {
+        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
+        return holdup.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
+    }
 
     private sealed record ReadTable(DateTime? Written, ProjectTable Table);
 }

@@ -260,6 +260,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         using var use = _idle?.Use();
         for (int attempt = 1; ; attempt++)
         {
+            bool hasWholeAllocation = _process is { IsRunning: false };
             try
             {
                 var functions = await StartAsync(call, stop);
@@ -268,6 +269,11 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
                     limit => functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit),
                     stop
                 );
+            }
+            catch (CallFaultException) when (hasWholeAllocation && _process!.IsOutOfTime)
+            {
+                string setting = _job.Settings.Setting("slurm.time", "slurm.time");
+                throw new CallFaultException(CallFault.TimeLimit, $"the call has used up a whole allocation; raise {setting}");
             }
             catch (Exception e) when (attempt < MaxAttempts && IsInterruption(e))
             {

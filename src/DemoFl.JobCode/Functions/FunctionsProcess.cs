@@ -74,6 +74,9 @@ internal sealed class FunctionsProcess(CodeArchive code, CodeSettings settings) 
     /// <inheritdoc cref="ICodeRuntime.IsQueued"/>
     public bool IsQueued => _runtime is { IsQueued: true };
 
+    /// <inheritdoc cref="ICodeRuntime.IsOutOfTime"/>
+    public bool IsOutOfTime => _runtime is { IsOutOfTime: true };
+
     /// <inheritdoc cref="CodeProcess.IsInterrupted"/>
     public bool IsInterrupted => _process is { IsInterrupted: true };
 

@@ -80,24 +80,23 @@ internal static class CodeRuntimes
     /// <exception cref="CodeException">The image is not the pinned one.</exception>
     public static async Task<ICodeRuntime> ForInspectionAsync(CodeSettings settings, CancellationToken cancellation)
     {
-        if (settings.Image is not { } image)
+        if (settings.Image is null)
         {
             return new Unconfined(data: null, settings with { Limits = new() });
         }
 
         if (settings.Kubernetes is { } pod)
         {
-            // A pod that asks for little does not wait for a GPU.
+            // A pod that asks for little does not wait for a GPU. A quota that needs the owner's limit on cores needs one here too.
             var small = settings with
             {
-                Kubernetes = pod with { Gpus = null, Cpus = null },
+                Kubernetes = pod with { Gpus = null, Cpus = pod.Cpus is null ? null : 1 },
                 Limits = new() { Memory = InspectionBytes },
             };
             return new RemoteRuntime(small, new RuntimeNeeds([], Data: null, Scratch: "", TrialProgram: ""));
         }
 
-        await image.VerifyAsync(cancellation);
-        return new Container(settings, new HiddenPaths(settings.Hidden, settings.Folders));
+        return await Container.OpenAsync(settings with { Devices = [] }, new HiddenPaths(settings.Hidden, settings.Folders), cancellation);
     }
 
     /// <summary>Ends what a killed process of this node has left in its runtimes.</summary>
@@ -130,14 +129,14 @@ internal static class CodeRuntimes
         CancellationToken cancellation
     )
     {
-        await settings.Image!.VerifyAsync(cancellation);
-        var container = new Container(settings, hidden);
+        var container = await Container.OpenAsync(settings, hidden, cancellation);
         await IsolationProbe.RequireAsync(container, settings, hidden, cancellation);
         if (data is not null)
         {
             container.AddData(data);
         }
 
+        await AccessProbe.RequireAsync(container, settings, data, cancellation);
         return container;
     }
 

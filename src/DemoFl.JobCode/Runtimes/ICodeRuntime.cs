@@ -39,6 +39,9 @@ internal interface ICodeRuntime
     /// <summary>Whether the started process has been waiting for a scheduler for some seconds. Thread-safe.</summary>
     bool IsQueued => false;
 
+    /// <summary>Whether a scheduler has ended the started process at the time limit of its allocation.</summary>
+    bool IsOutOfTime => false;
+
     /// <summary>Waits until a scheduler has run the started process, however long that takes.</summary>
     /// <exception cref="CodeException">It never will.</exception>
     Task AllocatedAsync(CancellationToken cancellation) => Task.CompletedTask;

@@ -18,6 +18,11 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
         MayPass = true,
     };
 
+    public static readonly Holdup DiskFault = new("it cannot write or read its files, as on a full disk; its own output has the details")
+    {
+        MayPass = true,
+    };
+
     public static readonly Holdup TooLarge = new(Learning.DropReasons.DatasetTooLarge) { NeedsMemory = true };
 
     public static readonly Holdup Queued = new("it waits in its cluster's queue", HoldKind.Loading) { IsQueued = true };

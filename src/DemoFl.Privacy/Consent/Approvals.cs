@@ -99,12 +99,37 @@ internal sealed class Approvals
             throw new FormatException(objection);
         }
 
-        if (Find(request) is null || !FilesOf(request.Kind).Decide(request, state))
+        if (Find(request) is null)
         {
             return false;
         }
 
-        WriteBeside(request, NoteExtension, state == RequestState.Denied ? note.Trim() : "");
+        // Only deletions follow the decision, so that a full disk cannot fail one that has taken effect.
+        string earlierNote = NoteOf(request);
+        bool isDecided = false;
+        try
+        {
+            WriteBeside(request, NoteExtension, state == RequestState.Denied ? note.Trim() : earlierNote);
+            isDecided = FilesOf(request.Kind).Decide(request, state);
+        }
+        finally
+        {
+            if (!isDecided)
+            {
+                WriteBeside(request, NoteExtension, earlierNote);
+            }
+        }
+
+        if (!isDecided)
+        {
+            return false;
+        }
+
+        if (state != RequestState.Denied)
+        {
+            WriteBeside(request, NoteExtension, "");
+        }
+
         WriteBeside(request, ShownExtension, "");
         WriteBeside(request, WithdrawnExtension, "");
         return true;

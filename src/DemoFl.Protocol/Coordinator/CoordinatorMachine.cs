@@ -202,7 +202,7 @@ public sealed class CoordinatorMachine
             CoordinatorPhase.Regrouping => _pace.Waiting(now),
             _ => null,
         };
-        return new WaitTimers(_gathering, _expected, _parties, _run, _pace).Of(Phase, lack);
+        return new WaitTimers(_gathering, _expected, _parties, _run, _pace).Of(Phase, lack) with { Overdue = new(_leaders.Overdue) };
     }
 
     /// <summary>The deadline of each part of the machine; null for a part that waits for nothing.</summary>

@@ -5,7 +5,11 @@ namespace DemoFl.Protocol;
 /// <param name="Lack">The event that describes the missing nodes now; null in a phase that waits for none.</param>
 /// <param name="Deadline">The latest end of the wait, on the machine's clock; null if it has none.</param>
 /// <param name="Then">The consequence of that deadline.</param>
-internal sealed record CoordinatorWait(CoordinatorPhase Phase, CoordinatorEvent? Lack, TimeSpan? Deadline = null, WaitEnd Then = default);
+internal sealed record CoordinatorWait(CoordinatorPhase Phase, CoordinatorEvent? Lack, TimeSpan? Deadline = null, WaitEnd Then = default)
+{
+    /// <inheritdoc cref="LeaderTerm.Overdue"/>
+    public ValueList<NodeId> Overdue { get; init; }
+}
 
 /// <summary>The consequence of a wait's deadline.</summary>
 internal enum WaitEnd

@@ -18,6 +18,9 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
     private readonly Dictionary<Seat, (LossCause Cause, string Reason)> _vacated = [];
     private readonly HashSet<NodeId> _distrusted = [];
     private readonly HashSet<NodeId> _silent = [];
+
+    /// <summary>The members that the open election has asked to stand, and that have not answered.</summary>
+    private readonly HashSet<NodeId> _asked = [];
     private LeaderElection? _election;
     private LeaderSet? _last;
     private readonly HashSet<NodeId> _passedOver = [];
@@ -32,6 +35,9 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
 
     /// <summary>The seats that are held. Between two sets, a seat is held by who keeps it in the election.</summary>
     public ImmutableArray<Seat> Held => Seated?.Seats ?? _election?.Kept ?? [];
+
+    /// <summary>The nodes whose answer was missing at the latest deadline of an election, of keys or of heartbeats.</summary>
+    public ImmutableArray<NodeId> Overdue { get; private set; } = [];
 
     public Seat? HeldBy(NodeId node) => Held.FirstOrDefault(s => s.Holder == node);
 
@@ -89,6 +95,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
     public void OnDeparture(NodeId node)
     {
         _silent.Remove(node);
+        _asked.Remove(node);
         _election?.Withdraw(node);
     }
 
@@ -96,6 +103,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
     public void OnSaid(Member member, NodeMessage message)
     {
         _silent.Remove(member.Node);
+        _asked.Remove(member.Node);
         _election?.OnSaid(member, message);
     }
 
@@ -185,6 +193,20 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
         if (HeldBy(node) is { } seat && _vacated.TryAdd(seat, (LossCause.Silent, reason)))
         {
             _silent.Add(node);
+            Overdue = [node];
+        }
+    }
+
+    /// <summary>Records who has kept the open election from filling its slots in time.</summary>
+    public void NoteLateCandidates() => Overdue = [.. _asked];
+
+    /// <summary>Records who has kept the keys from being ready in time. Nobody can have keys while a leader's offer is missing.</summary>
+    public void NoteLateKeys(Membership members)
+    {
+        Overdue = [.. Seated!.Seats.Where(seat => !_offers.ContainsKey(seat.Slot.Index)).Select(seat => seat.Holder)];
+        if (Overdue.IsEmpty)
+        {
+            Overdue = [.. members.Everyone.Select(member => member.Node).Where(node => !members.IsKeyed(node))];
         }
     }
 
@@ -292,6 +314,12 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
             ElectionMode.Voted => new VotedElection(vacant, _silent),
             _ => new FirstElection(vacant),
         };
+        _asked.Clear();
+        if (rules.Election != ElectionMode.Appointed)
+        {
+            _asked.UnionWith(candidates.Where(vacant.AreOpenTo).Select(member => member.Node));
+        }
+
         effects.Add(new CoordinatorEffect.Journal(new JournalEntry.TermOpened(Term)));
         effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.ElectionStarted(Term)));
         if (pause is not null)

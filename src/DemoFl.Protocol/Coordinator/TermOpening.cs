@@ -39,6 +39,8 @@ internal sealed class TermOpening(CoordinatorRules rules, LeaderTerm leaders, Me
                 AgreeKeys(now, effects);
                 break;
             case CoordinatorPhase.Electing when timeUp:
+                leaders.NoteLateCandidates();
+
                 // Who was taken out of a slot that it believes to hold does not come forward for it: all slots are open now.
                 leaders.Retire();
                 Outcome = false;
@@ -52,6 +54,7 @@ internal sealed class TermOpening(CoordinatorRules rules, LeaderTerm leaders, Me
                 Outcome = true;
                 break;
             case CoordinatorPhase.Keying when timeUp:
+                leaders.NoteLateKeys(members);
                 leaders.DistrustKeyless();
                 Outcome = false;
                 break;

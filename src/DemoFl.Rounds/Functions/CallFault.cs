@@ -52,6 +52,11 @@ internal sealed record CallFault(string Code, string Text)
 
     public static readonly CallFault Timeout = new("timeout", "the function did not finish within the job's call-deadline");
 
+    public static readonly CallFault TimeLimit = new(
+        "time-limit",
+        "the function did not finish within the time limit of the site's cluster. Divide the work, or ask its owner to raise slurm.time"
+    );
+
     public static readonly CallFault Crashed = new("crashed", "the function's process ended, perhaps for lack of memory");
 
     public static readonly CallFault Limit = new(
@@ -96,6 +101,7 @@ internal sealed record CallFault(string Code, string Text)
         Overflow,
         TooManyRows,
         Timeout,
+        TimeLimit,
         Crashed,
         Limit,
         DataChanged,

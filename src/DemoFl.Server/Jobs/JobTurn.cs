@@ -230,8 +230,13 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
 
     private TurnState AwaitingKeys(TurnState state, LiveRun run, CoordinatorWait wait, JobWait[] doubts)
     {
-        string lack = doubts is [] ? "the nodes cannot agree on keys; their rosters may differ" : "the nodes cannot agree on keys";
-        var account = new WaitAccount(lack, doubts) { GatherDeadline = GatherDeadline(run), WithoutDeadline = NoDeadline };
+        // A node does not answer one that its roster lacks, so only without such a report is the silence itself the cause.
+        JobWait[] sites = doubts is [] ? [.. wait.Overdue.Select(NameOf).Order(StringComparer.Ordinal).Select(WaitForAnswer)] : doubts;
+        var account = new WaitAccount("the nodes cannot agree on keys", sites)
+        {
+            GatherDeadline = GatherDeadline(run),
+            WithoutDeadline = NoDeadline,
+        };
         account = WithRunDeadline(account, run, wait);
         return state with { Wait = account, Deadline = account.GatherDeadline, IsBlocked = true };
     }
@@ -305,6 +310,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         var session = current.Run?.Sessions.Find(node);
         return session?.Credentials.Name ?? current.Run?.Names.Of(node) ?? $"{node}";
     }
+
+    private static JobWait WaitForAnswer(string name) =>
+        new(name, JobWait.Offline, "connected, but does not answer in time; check its machine and its network") { IsFromRun = true };
 
     private static JobWait WaitForRoster(string name, RosterStanding roster) =>
         new(name, JobWait.Roster, RosterMessages.Words(roster)) { IsFromRun = true };

@@ -22,6 +22,7 @@ class RayExecutor(futures.Executor):
 
     Each machine gets a round's model once. It also gets the function ``trainer`` of :func:`demofl.run` once, with the data that the
     function refers to, and each worker keeps that function between its calls. A trainer from a list travels with every call.
+    A call with a GPU gets a new worker, so that the GPU's memory is free when the call ends.
 
     Parameters
     ----------
@@ -33,8 +34,8 @@ class RayExecutor(futures.Executor):
 
     def __init__(self, num_cpus: float = 1, num_gpus: float = 0, max_retries: int = 3) -> None:
         self._ray = _connected_ray()
-        # By default, Ray would end a worker that has a GPU after each call.
-        self._task = self._ray.remote(num_cpus=num_cpus, num_gpus=num_gpus, max_retries=max_retries, max_calls=0)(_run)
+        # Ray ends a worker that has a GPU after each call. A kept one would hold memory that Ray gives to the next call as well.
+        self._task = self._ray.remote(num_cpus=num_cpus, num_gpus=num_gpus, max_retries=max_retries)(_run)
         self._lock = threading.Lock()
         self._stored: OrderedDict[str, Any] = collections.OrderedDict()
         self._pending: Set[futures.Future[Any]] = set()

@@ -105,15 +105,15 @@ def test_a_trainers_exception_ends_the_run_without_a_repeat(ray, tmp_path):
     assert calls.read_text() == "call\n"
 
 
-def test_a_call_reserves_its_share_of_a_gpu_and_keeps_its_worker(ray):
+def test_a_call_reserves_its_share_of_a_gpu_and_frees_it_by_ending_its_worker(ray):
     def reserved():
         return ray.get_runtime_context().get_assigned_resources(), os.getpid()
 
     with RayExecutor(num_cpus=0.5, num_gpus=0.25) as executor:
-        answers = [executor.submit(reserved).result() for _ in range(8)]
+        answers = [executor.submit(reserved).result() for _ in range(3)]
 
     assert all(resources == {"CPU": 0.5, "GPU": 0.25} for resources, _ in answers)
-    assert len({process for _, process in answers}) < len(answers)
+    assert len({process for _, process in answers}) == len(answers)
 
 
 @pytest.mark.parametrize("resources", [{"num_cpus": 2}, {"num_gpus": 2}])

@@ -9,6 +9,8 @@ namespace DemoFl.Relay.Tests.Access;
 [Collection(nameof(AloneCollection))]
 public sealed class ServerMembersTests : FolderTests
 {
+    private const string Silent = "connected, but does not answer in time; check its machine and its network";
+
     private static readonly IdentityKey Organiser = IdentityKey.Create();
     private static readonly CallOptions Anna = new(new Metadata { { "authorization", "Bearer anna's secret" } });
 
@@ -48,7 +50,7 @@ public sealed class ServerMembersTests : FolderTests
 
     [Theory]
     [InlineData(true, "the nodes cannot agree on keys; alice (its roster does not list carol)")]
-    [InlineData(false, "the nodes cannot agree on keys; their rosters may differ")]
+    [InlineData(false, $"the nodes cannot agree on keys; alice, bob, carol ({Silent})")]
     public async Task Job_WhoseNodesNeverGetKeys_SaysWhyAndStepsAside(bool isReported, string reason)
     {
         await using var service = await TestService.StartAsync(Folder.Path);

@@ -97,18 +97,13 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             store.MarkAsked(Request);
         }
 
-        if (!Place.Approvals.Decide(Request, state, note))
-        {
-            return null;
-        }
-
         var decided = this with { Request = Request with { State = state }, IsWithdrawn = false };
         string subject = Request.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : Request.Title;
         string title = RequestWords.Plain(
             $"Request {(Number is null ? Request.Id : Number)} for {Path.GetFileName(Place.Name)}: {subject}"
         );
         string outcome = decided.IsPending ? "revoked" : decided.StateName;
-        DecisionLog.Post(StateFolder, new(Place.Name, Request.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow()));
-        return decided;
+        var decision = new OwnerDecision(Place.Name, Request.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow());
+        return DecisionLog.Make(StateFolder, decision, () => Place.Approvals.Decide(Request, state, note)) ? decided : null;
     }
 }

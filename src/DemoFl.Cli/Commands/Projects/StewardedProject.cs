@@ -45,12 +45,12 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
             return;
         }
 
-        if (!Project.Approvals.Narrow(Project.Request, scope))
+        var decision = Decision("narrowed", ProjectWords.Changes(Project.Terms, Project.Scope, scope));
+        if (!DecisionLog.Make(Shown.StateFolder, decision, () => Project.Approvals.Narrow(Project.Request, scope)))
         {
             throw Gone();
         }
 
-        Log("narrowed", ProjectWords.Changes(Project.Terms, Project.Scope, scope));
         if (Project.Terms.Scope.HasWorkspace && Project.Scope.Columns.Except(scope.Columns).Any())
         {
             EmptyWorkspace();
@@ -61,7 +61,9 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     public void EmptyWorkspace()
     {
         OwnedWorkspace.Empty(Shown.StateFolder, Project.Request.Id);
-        Log("emptied", "its workspace");
+
+        // The record comes second here, because this is how an owner frees a full disk.
+        DecisionLog.Post(Shown.StateFolder, Decision("emptied", "its workspace"));
     }
 
     /// <summary>Null if the project stores nothing at the sites.</summary>
@@ -73,10 +75,10 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");
 
-    private void Log(string action, string subject)
+    private OwnerDecision Decision(string action, string subject)
     {
         string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {subject}");
         var now = TimeProvider.System.GetUtcNow();
-        DecisionLog.Post(Shown.StateFolder, new(Shown.Place.Name, Project.Request.Id, title, action, Shown.Decider, Note: "", now));
+        return new OwnerDecision(Shown.Place.Name, Project.Request.Id, title, action, Shown.Decider, Note: "", now);
     }
 }

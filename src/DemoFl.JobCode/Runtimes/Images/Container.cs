@@ -30,16 +30,15 @@ internal sealed class Container : ICodeRuntime
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
     private readonly CodeSettings _settings;
+    private readonly EngineCommand _engine;
     private readonly HiddenPaths _hidden;
     private readonly List<string> _mounts = [];
     private readonly List<string> _shared = [];
 
-    /// <param name="settings">A runtime with an image.</param>
-    /// <param name="hidden">The paths that stay out of sight.</param>
-    /// <exception cref="CodeException">One of the owner's folders cannot be shown.</exception>
-    public Container(CodeSettings settings, HiddenPaths hidden)
+    private Container(CodeSettings settings, HiddenPaths hidden, EngineCommand engine)
     {
         _settings = settings;
+        _engine = engine;
         _hidden = hidden;
         foreach (string folder in settings.Folders)
         {
@@ -51,15 +50,25 @@ internal sealed class Container : ICodeRuntime
 
     public string? Data { get; private set; }
 
+    /// <param name="settings">A runtime with an image.</param>
+    /// <param name="hidden">The paths that stay out of sight.</param>
+    /// <param name="cancellation">Interrupts the check of the image.</param>
+    /// <exception cref="CodeException">The image is not the pinned one, or one of the owner's folders cannot be shown.</exception>
+    public static async Task<Container> OpenAsync(CodeSettings settings, HiddenPaths hidden, CancellationToken cancellation)
+    {
+        await settings.Image!.VerifyAsync(cancellation);
+        return new Container(settings, hidden, await EngineCommand.OpenAsync(settings));
+    }
+
     public void AddData(string path) => Data = Show(path, CodeRuntimes.TargetOfData(path));
 
     public string Show(string path, string target)
     {
         foreach (var mount in _hidden.MountsOf(path, target).Where(mount => mount.Kind != MountKind.EmptyFolder))
         {
-            _mounts.Add(
+            _mounts.AddRange(
                 mount.Kind == MountKind.Bind
-                    ? EngineCommand.Bind(mount.Source, mount.Target)
+                    ? EngineCommand.ReadOnlyBinds(mount.Source, mount.Target)
                     : throw new CodeException(Told, $"{path} has both links and the node's own files; move those out")
             );
         }
@@ -102,8 +111,7 @@ internal sealed class Container : ICodeRuntime
         File.WriteAllText(script, ScriptOf(command));
         string work = Directory.CreateDirectory(Path.Combine(scratch.FullName, "work")).FullName;
         string name = $"demofl-{Guid.NewGuid():N}";
-        var engine = new EngineCommand(_settings);
-        var start = engine.Run(name, [.. _mounts, EngineCommand.Bind(script, ScriptPath)], ScriptPath, work);
+        var start = _engine.Run(name, [.. _mounts, EngineCommand.Bind(script, ScriptPath)], ScriptPath, work);
 
         // Only Apptainer's processes descend from the node. The other engines limit theirs by a control group.
         var limits = _settings.Image!.Engine == ImageEngine.Apptainer ? _settings.Limits : new() { Scratch = _settings.Limits.Scratch };
@@ -119,7 +127,7 @@ internal sealed class Container : ICodeRuntime
         {
             if (exitCode >= CodeGuard.Interrupted)
             {
-                engine.RemoveAsync(name).GetAwaiter().GetResult();
+                _engine.RemoveAsync(name).GetAwaiter().GetResult();
             }
 
             scratch.Dispose();

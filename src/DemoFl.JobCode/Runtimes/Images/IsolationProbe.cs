@@ -36,6 +36,11 @@ internal static class IsolationProbe
         if (await process.Exit.WaitAsync(cancellation) != 0)
         {
             string remedy = $"check that this user can run it with {engine}, and that it has sh, cat, mkfifo and readlink";
+            if (settings.Image.Engine != ImageEngine.Apptainer && settings.Devices.Any(NvidiaGpu.Is))
+            {
+                remedy += "; a GPU needs the NVIDIA Container Toolkit, and Podman also `nvidia-ctk cdi generate`";
+            }
+
             throw new CodeException(Container.Told, $"the image cannot start ({process.LastLine}); {remedy}");
         }
 

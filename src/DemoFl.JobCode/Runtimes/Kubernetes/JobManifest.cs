@@ -20,6 +20,7 @@ internal sealed class JobManifest(CodeSettings settings, KubePod own)
     private const string InstanceLabel = "app.kubernetes.io/instance";
 
     private const string Gpu = "nvidia.com/gpu";
+    private const string LeastCpu = "100m";
     private const string AgentFolder = "/demofl-agent";
     private const string Agent = $"{AgentFolder}/demofl";
     private const string InMemory = "Memory";
@@ -131,7 +132,9 @@ internal sealed class JobManifest(CodeSettings settings, KubePod own)
             ImagePullPolicy = "IfNotPresent",
             Command = [.. _pod.Program, PodAgent.CopyWord, Agent],
             VolumeMounts = [new("agent", AgentFolder)],
-            Resources = ResourcesOf(cpus: null, memory: 0, gpus: null),
+
+            // A quota refuses a pod in which any container lacks one of its limits.
+            Resources = new(new() { ["cpu"] = LeastCpu }, ResourcesOf(cpus: 1, memory: 0, gpus: null).Limits),
             SecurityContext = Restricted,
             TerminationMessagePolicy = "FallbackToLogsOnError",
         };
@@ -173,7 +176,7 @@ internal sealed class JobManifest(CodeSettings settings, KubePod own)
         Dictionary<string, string> limits = [];
         if (cpus is null)
         {
-            requests["cpu"] = "100m";
+            requests["cpu"] = LeastCpu;
         }
         else
         {

@@ -84,7 +84,10 @@ internal sealed record KubeContainer(string Name, string Image)
 
 internal sealed record KubeVariable(string Name, string? Value);
 
-internal sealed record KubeMount(string Name, string MountPath, bool ReadOnly = false, string? SubPath = null);
+internal sealed record KubeMount(string Name, string MountPath, bool ReadOnly = false, string? SubPath = null)
+{
+    public string? RecursiveReadOnly { get; init; }
+}
 
 internal sealed record KubeResources(Dictionary<string, string>? Requests, Dictionary<string, string>? Limits);
 

@@ -13,15 +13,11 @@ internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan StatusInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The kubelet's reasons for a wait that only the owner can end. A first failure to pull an image may pass.</summary>
-    private static readonly string[] LastingWaits =
-    [
-        "ImagePullBackOff",
-        "ErrImageNeverPull",
-        "InvalidImageName",
-        "CreateContainerConfigError",
-        "CreateContainerError",
-    ];
+    /// <summary>The kubelet's reasons for a missing image. A first failure to pull it, ErrImagePull, may pass.</summary>
+    private static readonly string[] ImageFaults = ["ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName"];
+
+    /// <summary>Its other reasons for a wait that only the owner can end.</summary>
+    private static readonly string[] ContainerFaults = ["CreateContainerConfigError", "CreateContainerError"];
 
     private readonly NodePod? _node = launch.Settings.Kubernetes!.Node;
     private readonly KubernetesApi _api = new(launch.Settings.Kubernetes!.Node);
@@ -99,18 +95,24 @@ internal sealed class PodAllocation(RemoteLaunch launch) : IAllocation
 
     private static void RequireStartable(KubeContainerState? state)
     {
-        if (state?.Waiting is { } wait && LastingWaits.Contains(wait.Reason))
+        if (state?.Waiting is { } pull && ImageFaults.Contains(pull.Reason))
         {
-            throw Refusal(wait, "check the runtime's image, and the imagePullSecrets of the node's pod");
+            string told = $"its cluster cannot pull the image for a job's code ({pull.Reason})";
+            throw Refusal(told, pull, "check the runtime's image, and the imagePullSecrets of the node's pod");
+        }
+
+        if (state?.Waiting is { } wait && ContainerFaults.Contains(wait.Reason))
+        {
+            throw Refusal(RemoteRuntime.Told, wait, "check the runtime's image and folders, and the security context of the node's pod");
         }
 
         if (state?.Terminated is { ExitCode: not (0 or Killed or Terminated) } end)
         {
-            throw Refusal(end, "the image needs glibc, libstdc++ and OpenSSL, and the pod must reach its node");
+            throw Refusal(RemoteRuntime.Told, end, "the image needs glibc, libstdc++ and OpenSSL, and the pod must reach its node");
         }
 
-        static CodeException Refusal(KubeCause cause, string remedy) =>
-            new(RemoteRuntime.Told, $"its pod reports {cause.Reason}: {cause.Message?.Trim().ReplaceLineEndings(" ")}; {remedy}");
+        static CodeException Refusal(string told, KubeCause cause, string remedy) =>
+            new(told, $"its pod reports {cause.Reason}: {cause.Message?.Trim().ReplaceLineEndings(" ")}; {remedy}");
     }
 
     private TcpListener Listen()

@@ -42,6 +42,6 @@ internal sealed class ShownClaims(KubePod own, KubeContainer node, HiddenPaths h
         }
 
         string inner = Path.Join(nearest!.SubPath, real[nearest.MountPath.TrimEnd('/').Length..]).Trim('/');
-        Mounts.Add(new KubeMount(volume.Name, target, ReadOnly: true, inner is "" ? null : inner));
+        Mounts.Add(new KubeMount(volume.Name, target, ReadOnly: true, inner is "" ? null : inner) { RecursiveReadOnly = "IfPossible" });
     }
 }

@@ -35,4 +35,7 @@ internal interface IAllocation : IAsyncDisposable
 
     /// <summary>After the channel has failed: the limit for which the scheduler has ended the agent, in words; or null.</summary>
     Task<string?> BreachAsync() => Task.FromResult<string?>(null);
+
+    /// <summary>After the channel has failed: whether the allocation has reached its time limit.</summary>
+    Task<bool> HasTimedOutAsync() => Task.FromResult(false);
 }

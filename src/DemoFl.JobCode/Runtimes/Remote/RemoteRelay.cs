@@ -11,6 +11,9 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
     /// <summary>The program's first argument. The second is the launch's file.</summary>
     public const string Word = "--code-relay";
 
+    /// <summary>The exit code of an interruption by the allocation's time limit.</summary>
+    public const int OutOfTime = CodeGuard.Interrupted + 1;
+
     /// <summary>The wait for a scheduler, after each way of asking it to end an allocation.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -76,6 +79,11 @@ internal sealed class RemoteRelay(RemoteLaunch launch)
         {
             Console.WriteLine(fault);
             _end.TrySetResult(1);
+        }
+
+        if (_channel is not null && !_end.Task.IsCompleted && _allocation!.HasTimedOutAsync().GetAwaiter().GetResult())
+        {
+            _end.TrySetResult(OutOfTime);
         }
 
         // If the agent has ended, it has said why.

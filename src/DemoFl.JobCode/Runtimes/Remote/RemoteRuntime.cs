@@ -39,6 +39,8 @@ internal sealed class RemoteRuntime(CodeSettings settings, RuntimeNeeds needs) :
         && !_started.Task.IsCompleted
         && TimeProvider.System.GetElapsedTime(_submitted) > Prompt;
 
+    public bool IsOutOfTime => _relay is { IsInterrupted: true, Exit: { IsCompleted: true, Result: RemoteRelay.OutOfTime } };
+
     public string Show(string path, string target) => Carry(path, target, isWritable: false);
 
     public string Share(string folder, string target) => Carry(folder, target, isWritable: true);

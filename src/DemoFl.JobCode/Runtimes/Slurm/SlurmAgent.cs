@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace DemoFl.JobCode;
 
 /// <summary>The <see cref="RemoteAgent"/> on a compute node, where it opens the sandbox or the image that the node itself would.</summary>
@@ -5,6 +7,9 @@ internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
 {
     /// <summary>The program's first argument. The second is the allocation's private folder.</summary>
     public const string Word = "--slurm-agent";
+
+    /// <summary>The file in that folder in which the agent leaves Slurm's number of the allocation.</summary>
+    public const string JobIdName = "job-id";
 
     private ICodeRuntime? _runtime;
 
@@ -16,6 +21,7 @@ internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
     {
         try
         {
+            await File.WriteAllTextAsync(Path.Combine(folder, JobIdName), CommandContext.Current.Variable("SLURM_JOB_ID"));
             var channel = new SlurmLink(Console.In, Console.Out, folder, isRelay: false).Seal();
             var launch = RemoteLaunch.Parse(channel.Receive().Data);
             using var own = new MemoryFolder();
@@ -30,16 +36,45 @@ internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
         return 0;
     }
 
+    /// <summary>
+    /// The devices of the step's GPUs. Slurm numbers GPUs by their order in its own list, and not by their devices. Where it confines a
+    /// step, exactly the granted ones open. Elsewhere jobs take its numbers for positions on the PCI bus.
+    /// </summary>
+    /// <param name="numbers">The value of SLURM_STEP_GPUS.</param>
+    /// <param name="inBusOrder">The machine's GPUs.</param>
+    /// <param name="canOpen">Whether this step may use a device.</param>
+    /// <exception cref="CodeException">The driver lacks a granted GPU.</exception>
+    public static string[] GrantedGpus(string numbers, string[] inBusOrder, Predicate<string> canOpen)
+    {
+        if (numbers is "")
+        {
+            return [];
+        }
+
+        string[] usable = Array.FindAll(inBusOrder, canOpen);
+        if (usable.Length > 0 && usable.Length < inBusOrder.Length)
+        {
+            return usable;
+        }
+
+        return Array.ConvertAll(numbers.Split(','), DeviceOf);
+
+        string DeviceOf(string number) =>
+            int.TryParse(number, CultureInfo.InvariantCulture, out int index) && usable.ElementAtOrDefault(index) is { } device
+                ? device
+                : throw new CodeException(RemoteRuntime.Told, $"Slurm grants GPU {number}, which NVIDIA's driver lacks; check slurm.gres");
+    }
+
     public string PathOf(int carried) => Path.Combine(own, $"{carried}");
 
     public async Task OpenAsync()
     {
-        string[] granted = (CommandContext.Current.Variable("SLURM_STEP_GPUS") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries);
+        string[] granted = GrantedGpus(CommandContext.Current.Variable("SLURM_STEP_GPUS") ?? "", NvidiaGpu.InBusOrder(), CanOpen);
         var settings = launch.Settings with
         {
             Slurm = null,
             State = own,
-            Devices = [.. launch.Settings.Devices, .. granted.Select(number => $"/dev/nvidia{number}")],
+            Devices = [.. launch.Settings.Devices, .. granted],
             Hidden = [.. launch.Settings.Hidden, launch.Settings.Slurm!.Folder],
         };
         var runtime = await CodeRuntimes.OpenAsync(settings, launch.Needs with { Scratch = own }, CancellationToken.None);
@@ -52,4 +87,17 @@ internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
     }
 
     public CodeProcess Start(CodeCommand command) => _runtime!.Start(command);
+
+    private static bool CanOpen(string device)
+    {
+        try
+        {
+            using var handle = File.OpenHandle(device, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 }

@@ -80,6 +80,25 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
         return start;
     }
 
+    /// <summary>Whether the partition is drained or inactive, as for maintenance. Slurm then refuses a job instead of queueing it.</summary>
+    public async Task<bool> IsPartitionClosedAsync()
+    {
+        string[] chosen = Partition is null ? [] : [$"--partition={Partition}"];
+        var list = StartInfo.Of(CodeProcess.Find("sinfo"), ["--noheader", "--all", "--format=%P %a", .. chosen]);
+        string[] lines = await CodeProcess.OutputOfAsync(list, Patience);
+
+        // An asterisk marks the default partition.
+        string[] own = Array.FindAll(lines, line => Partition is not null || line.Contains('*', StringComparison.Ordinal));
+        return own is not [] && own.All(line => line.Split(' ') is [_, "drain" or "inact"]);
+    }
+
+    /// <summary>Whether Slurm has ended an allocation for its time limit. It remembers that for some minutes.</summary>
+    public static async Task<bool> HasTimedOutAsync(string jobId)
+    {
+        var list = StartInfo.Of(CodeProcess.Find("squeue"), ["--noheader", "--states=all", $"--jobs={jobId}", "--format=%r"]);
+        return (await CodeProcess.OutputOfAsync(list, Patience)).Contains("TimeLimit");
+    }
+
     /// <summary>Cancels the allocations that an earlier process of this node has left, and deletes their folders.</summary>
     public async Task RemoveLeftoversAsync(string label)
     {

@@ -12,7 +12,7 @@ from runtime_sites import RuntimeSites, obstacle
 pytestmark = pytest.mark.skipif(obstacle() is not None, reason=obstacle() or "")
 SCENARIOS = [
     scenarios.doctor, scenarios.results, scenarios.training, scenarios.leftovers, scenarios.queue, scenarios.killed_in_queue,
-    scenarios.faults,
+    scenarios.time_limit, scenarios.groups, scenarios.faults,
 ]
 
 

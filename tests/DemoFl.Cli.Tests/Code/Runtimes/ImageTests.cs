@@ -13,6 +13,7 @@ public sealed class ImageTests : RuntimeFolderTests
         // This stand-in runs the node's script on the machine itself, without the parts that need a container.
         string engine = $"""
             #!/bin/sh
+            [ "$1" = info ] && exit
             echo "$@" >> '{Folder["calls"]}'
             script=$(echo "$@" | sed 's/.*source=\([^,]*\),target=.job.start.*/\1/')
             eval "$(sed -n '/^set -- /,/^mkfifo/p' "$script" | sed '$d')"
@@ -50,8 +51,65 @@ public sealed class ImageTests : RuntimeFolderTests
         Assert.Contains("restore the image, or pin that digest", refusal.Message, StringComparison.Ordinal);
     }
 
+    [SandboxTheory]
+    [InlineData("name=seccomp name=rootless", " --user=0:0 --env=")]
+    [InlineData("name=seccomp", " --user=1001:1002 --group-add=20 --group-add=30 --env=")]
+    public async Task Run_UnderDocker_HasTheNodesRightsAndNoProxy(string security, string user)
+    {
+        InstallDocker($"#!/bin/sh\necho '[{security}]'\n");
+
+        string line = await CommandLineAsync("docker", devices: "");
+
+        Assert.Contains(user, line, StringComparison.Ordinal);
+        string[] cleared = ["HTTP_PROXY=", "https_proxy=", "ALL_PROXY=", "ftp_proxy=", "NVIDIA_VISIBLE_DEVICES=void"];
+        Assert.All(cleared, variable => Assert.Contains($" --env={variable} ", line, StringComparison.Ordinal));
+    }
+
+    [SandboxTheory]
+    [InlineData("docker", " --gpus=\"device=2,0\" ")]
+    [InlineData("podman", " --device=nvidia.com/gpu=2 --device=nvidia.com/gpu=0 ")]
+    public async Task Run_WithGpus_AsksTheToolkitForThemByTheirPositionsOnTheBus(string engine, string options)
+    {
+        InstallDocker("#!/bin/sh\n");
+
+        Assert.Contains(options, await CommandLineAsync(engine, "/dev/nvidia1, /dev/nvidia2"), StringComparison.Ordinal);
+        var refusal = await Assert.ThrowsAsync<CodeException>(() => CommandLineAsync(engine, "/dev/nvidia3"));
+        Assert.Contains("lists no GPU /dev/nvidia3", refusal.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>In the second case, Slurm's list has only that GPU.</summary>
+    [Theory]
+    [InlineData("0,2", "", "/dev/nvidia2 /dev/nvidia1")]
+    [InlineData("0", "/dev/nvidia0", "/dev/nvidia0")]
+    [InlineData("", "", "")]
+    public void GrantedGpus_WhoseDevicesHaveOtherNumbers_AreThoseOfSlurm(string numbers, string confinedTo, string devices)
+    {
+        string[] granted = SlurmAgent.GrantedGpus(numbers, NvidiaGpu.InBusOrder(WriteProc()), gpu => confinedTo is "" || gpu == confinedTo);
+
+        Assert.Equal(devices, string.Join(' ', granted));
+    }
+
+    /// <summary>The kernel's view of a node with two further groups, and of three GPUs.</summary>
+    private string WriteProc()
+    {
+        Write("proc/self/status", "Uid:\t1001\t1001\t1001\t1001\nGid:\t1002\t1002\t1002\t1002\nGroups:\t20 30 \n");
+        foreach (var (bus, minor) in new[] { ("3a", 0), ("18", 2), ("ab", 1) })
+        {
+            Write($"proc/driver/nvidia/gpus/0000-{bus}-00.0/information", $"Model: \t\t T4\nDevice Minor: \t {minor}\n");
+        }
+
+        return Folder["proc"];
+    }
+
+    private async Task<string> CommandLineAsync(string engine, string devices)
+    {
+        string keys = $"python: p, engine: {engine}, image: 'study@sha256:{Digest}'" + (devices is "" ? "" : $", devices: [{devices}]");
+        var command = await EngineCommand.OpenAsync(Read($"runtimes: {{default: {{{keys}}}}}").Code, WriteProc());
+        return string.Join(' ', command.Run("name", [], "/job/start", Folder.Path).ArgumentList);
+    }
+
     /// <param name="engine">A script that stands in for Docker.</param>
-    private async Task<CodeException> RefusalOfAsync(string engine)
+    private void InstallDocker(string engine)
     {
         string path = Write("bin/docker", engine);
         if (!OperatingSystem.IsWindows())
@@ -60,6 +118,11 @@ public sealed class ImageTests : RuntimeFolderTests
         }
 
         TestContext.Set("PATH", $"{Folder["bin"]}:/usr/bin:/bin");
+    }
+
+    private async Task<CodeException> RefusalOfAsync(string engine)
+    {
+        InstallDocker(engine);
         var runtime = Read($"runtimes: {{default: {{python: p, engine: docker, image: 'study@sha256:{Digest}'}}}}").Code;
 
         var needs = new RuntimeNeeds([], Folder["rows"], Folder.Path, "/bin/true");

@@ -68,6 +68,7 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         Assert.Empty(_cluster.Pods);
         var job = Assert.Single(_cluster.Created.Skip(inspections))["spec"]!["template"]!["spec"]!;
         Assert.Equal("""{"memory":"2304Mi","nvidia.com/gpu":"1"}""", job["containers"]![0]!["resources"]!["limits"]!.ToJsonString());
+        Assert.Equal("""{"cpu":"1","memory":"256Mi"}""", job["initContainers"]![0]!["resources"]!["limits"]!.ToJsonString());
         Assert.Equal(("gpu", false), ($"{job["nodeSelector"]!["pool"]}", (bool)job["automountServiceAccountToken"]!));
         Assert.DoesNotContain("nvidia.com/gpu", _cluster.Created.First().ToJsonString(), StringComparison.Ordinal);
         Assert.All(_cluster.Created, manifest => Assert.DoesNotMatch("numpy|rare_column|FACTOR", manifest.ToJsonString()));
@@ -92,6 +93,7 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         await Assert.ThrowsAsync<CallFaultException>(() => call);
         Assert.True(process.IsInterrupted);
         Assert.Equal(3, await CallAsync(process, "lines"));
+        Assert.Contains("\"recursiveReadOnly\":\"IfPossible\"", _cluster.Created.Last().ToJsonString(), StringComparison.Ordinal);
     }
 
     [SandboxFact]
@@ -152,7 +154,7 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
 
         var failure = await RefusalOfAsync(await OpenAsync(data is null ? null : Folder[data]));
 
-        Assert.Equal(RemoteRuntime.Told, failure.Told);
+        Assert.Equal(waiting is null ? RemoteRuntime.Told : $"its cluster cannot pull the image for a job's code ({waiting})", failure.Told);
         Assert.Contains(words, failure.Message, StringComparison.Ordinal);
         Assert.Empty(_cluster.Pods);
     }
