@@ -33,6 +33,7 @@ public sealed class WarningOptionTests : FolderTests
     [Theory]
     [InlineData("--ignore-warning totals-skipped --ignore-warning answer-failed")]
     [InlineData("--ignore-warning totals-skipped,answer-failed")]
+    [InlineData("--ignore-warning totals-skipped,not-a-sum,answer-failed")]
     public async Task FailOnWarning_OnlyANoteAndIgnoredCodes_Succeeds(string options) =>
         Assert.Equal((ExitCode.Success, NoteLine), await WarnAsync(["--fail-on-warning", .. options.Split(' ')]));
 

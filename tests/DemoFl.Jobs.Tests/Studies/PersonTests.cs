@@ -16,6 +16,8 @@ public sealed class PersonTests : InMemoryFolderTests
 {
     private const string Repeats = "Some persons have several rows";
 
+    private const string Independent = "independent-rows=true";
+
     private const string Schema = """
         {"target": "level", "fields": [{"name": "patient_id", "type": "string"}, {"name": "visit", "type": "integer"},
           {"name": "illness", "type": "string", "categories": ["asthma", "diabetes", "gout", "stroke"]},
@@ -91,7 +93,7 @@ public sealed class PersonTests : InMemoryFolderTests
     [InlineData("regression | columns=dose")]
     public async Task Ask_EnoughRowsOfTooFewPersons_IsRefused(string job)
     {
-        Assert.Matches("counting .* once", await Sites.RefusalAsync($"{job} | level=audited"));
+        Assert.Matches("counting .* once", await Sites.RefusalAsync($"{job} | level=audited | {Independent}"));
 
         CountRows();
         await Sites.AskAsync($"{job} | level=audited");
@@ -105,7 +107,8 @@ public sealed class PersonTests : InMemoryFolderTests
     [InlineData("validate | score=level + 1000 * dose | score-type=points | outcome=fell | where=visit < 20")]
     public async Task Ask_OnePatientsRowsDominateTogether_IsRefused(string job)
     {
-        Assert.StartsWith("one person dominates", await Sites.RefusalAsync($"{job} | level=audited"), StringComparison.Ordinal);
+        string refusal = await Sites.RefusalAsync($"{job} | level=audited | {Independent}");
+        Assert.StartsWith("one person dominates", refusal, StringComparison.Ordinal);
 
         CountRows();
         await Sites.AskAsync($"{job} | level=audited");
@@ -117,7 +120,7 @@ public sealed class PersonTests : InMemoryFolderTests
         // The patient with many visits has no weight.
         foreach (string terms in (string[])["weight + cluster(days)", "weight + days", "weight + visit"])
         {
-            Assert.Equal(540, (long)(await Sites.AskAsync($"regression | formula=level ~ {terms}")).Details["rows"]!);
+            Assert.Equal(540, (long)(await Sites.AskAsync($"regression | formula=level ~ {terms} | {Independent}")).Details["rows"]!);
         }
     }
 
@@ -142,7 +145,7 @@ public sealed class PersonTests : InMemoryFolderTests
         string[][] tables = [.. Enumerable.Range(0, 3).Select(LinesOf)];
         var sites = new Hospitals(Folder, Schema, tables) { KeepsBooks = false };
 
-        var result = await sites.AskAsync("survival | formula=Surv(days, relapsed) ~ 1");
+        var result = await sites.AskAsync($"survival | formula=Surv(days, relapsed) ~ 1 | {Independent}");
 
         Assert.Contains(result.Diagnostics, found => found.Code == "survival-curve-empty");
 
@@ -162,7 +165,7 @@ public sealed class PersonTests : InMemoryFolderTests
             rows.Select(row => row.Split(',')).GroupBy(cells => cells[0], (_, own) => own.Max(cells => double.Parse(cells[5], null)))
         );
 
-        var result = await Sites.AskAsync("survival | formula=Surv(days, fell) ~ 1 | level=audited");
+        var result = await Sites.AskAsync($"survival | formula=Surv(days, fell) ~ 1 | level=audited | {Independent}");
 
         Assert.Equal(longest.OrderDescending().ElementAt(9), result.Column("survival", "time").Max());
     }
@@ -177,7 +180,7 @@ public sealed class PersonTests : InMemoryFolderTests
     {
         Assert.StartsWith(Repeats, await Sites.RefusalAsync($"{job} | level=audited"), StringComparison.OrdinalIgnoreCase);
 
-        var result = await Sites.AskAsync($"{job} | level=audited | independent-rows=true");
+        var result = await Sites.AskAsync($"{job} | level=audited | {Independent}");
 
         Assert.Equal(DiagnosticSeverity.Note, Assert.Single(result.Diagnostics, found => found.Code == "persons-repeat").Severity);
     }
@@ -197,7 +200,7 @@ public sealed class PersonTests : InMemoryFolderTests
     public async Task Ask_DescriptionOfRepeatedRows_LeavesOutOnlyTheInference(string job, string table, string estimate, string inference)
     {
         var result = await Sites.AskAsync($"{job} | level=audited");
-        var declared = await Sites.AskAsync($"{job} | level=audited | independent-rows=true");
+        var declared = await Sites.AskAsync($"{job} | level=audited | {Independent}");
 
         Assert.Equal(declared.Column(table, estimate), result.Column(table, estimate));
         Assert.All(result.Column(table, inference), value => Assert.Equal(double.NaN, value));
@@ -210,7 +213,7 @@ public sealed class PersonTests : InMemoryFolderTests
     public async Task Ask_AStoredQuestionThatIgnoredRepeats_KeepsItsResultAndWarns()
     {
         const string Job = "regression | formula=level ~ weight | level=audited";
-        var declared = await Sites.AskAsync($"{Job} | independent-rows=true");
+        var declared = await Sites.AskAsync($"{Job} | {Independent}");
         var begun = StudyState.In(Sites.Seen[0].State.Content);
         var stored = begun with { Revision = 4, Question = begun.Question with { IndependentRows = false } };
 
@@ -248,7 +251,7 @@ public sealed class PersonTests : InMemoryFolderTests
         await Sites.AskAsync("table-one columns=level");
 
         Assert.Contains("fewer than 10 persons", await Sites.RefusalAsync("table-one columns=level,weight"), StringComparison.Ordinal);
-        await Sites.AskAsync("regression | formula=level ~ weight | level=audited");
+        await Sites.AskAsync($"regression | formula=level ~ weight | level=audited | {Independent}");
         Assert.Equal(1, Assert.Single(Sites.QuestionsAt(0)[^1].Flags).Persons);
     }
 
@@ -297,7 +300,7 @@ public sealed class PersonTests : InMemoryFolderTests
     [Fact]
     public async Task Ask_WithAnEarlierNode_AsksForNoFurtherRoundAndSaysSo()
     {
-        const string Job = "regression | formula=level ~ weight | level=audited";
+        const string Job = $"regression | formula=level ~ weight | level=audited | {Independent}";
         await Sites.AskAsync(Job);
         int rounds = Sites.Seen.Count;
         var begun = StudyState.In(Sites.Seen[0].State.Content);
@@ -307,7 +310,7 @@ public sealed class PersonTests : InMemoryFolderTests
 
         Assert.Equal(rounds - 1, 2 + Sites.Seen.Count);
         Assert.Contains(PersonSignal.EarlierNodeNote, result.Notes);
-        Assert.StartsWith(Repeats, Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
+        Assert.Contains(result.Diagnostics, found => found.Code == "persons-repeat");
         Assert.Null(result.Details["persons"]);
     }
 

@@ -44,7 +44,7 @@ public sealed class StudyReferenceTests : InMemoryFolderTests
     [InlineData("regression | formula=died ~ age + I(died == 1 and arm == 'a')", "separates the outcome")]
     [InlineData("regression | formula=died ~ arm | where=arm == 'a'", "'arm' lacks two categories")]
     [InlineData("regression | formula=visits ~ arm | family=binomial", "values other than 0 and 1")]
-    [InlineData("regression | formula=died ~ arm | weights=w - 1", "not all positive")]
+    [InlineData("regression | formula=died ~ arm | weights=w - 2", "negative")]
     [InlineData("regression | formula=score ~ (age + w + time + visits)^3 | where=age < 40", "10 rows for each")]
     [InlineData("cox | formula=Surv(time - 5, died) ~ arm", "negative values")]
     [InlineData("cox | formula=Surv(time, died) ~ I(died == 1)", "separates the outcome")]

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using DemoFl.Jobs.Tests.Truth;
 using DemoFl.Analytics.Studies;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Jobs.Tests.Truth;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Studies;
@@ -33,11 +34,14 @@ public sealed partial class TrialReportTests
     [Theory]
     [InlineData(12, false)]
     [InlineData(25, true)]
-    public void TableOne_ANoisyCountOfIncompleteRows_WarnsOnlyIfNoiseCannotExplainIt(int noisyCount, bool warns)
+    public async Task TableOne_ANoisyCountOfIncompleteRows_WarnsOnlyIfNoiseCannotExplainIt(int noisyCount, bool warns)
     {
-        var question = Population.Question("table-one", null) with { IsStrict = true, By = "treated", Columns = "score" };
-        var state = StudyEngine.Run(question, TruthTests.Alike.Draw(1)).State;
-        state.Sums[2][1] = noisyCount;
+        using var folder = new TemporaryFolder();
+        var sites = new Hospitals(folder);
+        await sites.AskAsync("table-one by=sex columns=age");
+        var state = StudyState.In(sites.Seen[^1].State.Content);
+        var rowCounts = state.Sums.First(sum => sum is [< 0, _, _]);
+        rowCounts[1] = noisyCount;
 
         var result = StudyReplay.Run(state).Result!;
 
