@@ -43,7 +43,7 @@ REASONS = {
     **SMALL_CELLS,
     "few sites": "the outcome varies at fewer than 3 sites|all events are at one site",
     "small strata": "such small strata",
-    "many coefficients": r"the model has \d+ coefficients",
+    "many coefficients": r"the model has (?:more than )?\d+ coefficients",
     "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",
     "dominant row": "one (?:row|person) dominates",

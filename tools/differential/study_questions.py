@@ -90,7 +90,9 @@ class Draw:
         if self.chance(0.3) and (made := self.one_of(self._cut, self._comparison, self._counted)(in_model)):
             return made
         variable = self.plain(self.column(True, *self.one_of(["arm"], [], [])))
-        if not in_model or self.chance(0.8):
+        # To R, a column of 0 and 1 is a number unless the formula makes it a factor.
+        is_number = self.sites.categories(variable.name) == ["0", "1"]
+        if not in_model or (self.chance(0.8) and not is_number):
             return variable
         label = self.table.rows[variable.name].mode()[0]
         label = label if isinstance(label, str) else f"{label:g}"

@@ -5,7 +5,13 @@ internal static class Release8Study
 {
     public const int Revision = 4;
 
-    public static readonly StudyRules Rules = StudyRules.Current with { Coding = CodingOf, RefusesMisreadings = false };
+    public static readonly StudyRules Rules = StudyRules.Current with
+    {
+        Coding = CodingOf,
+        RefusesMisreadings = false,
+        FlowsZeroWeights = false,
+        MergesUnorderedReference = false,
+    };
 
     public static StudyRules RulesOf(StudyState state) => state.Revision == Revision ? Rules : StudyRules.Current;
 

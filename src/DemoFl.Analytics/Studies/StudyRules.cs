@@ -25,6 +25,8 @@ internal sealed record StudyRules
         UsesColumnBasis = true,
         Coding = RCoding.Of,
         RefusesMisreadings = true,
+        FlowsZeroWeights = true,
+        MergesUnorderedReference = true,
         TimeGridOf = TimeGrid.OfAsync,
         KeepsChosenTimes = true,
         SeparatesExitsAtEdges = true,
@@ -87,6 +89,12 @@ internal sealed record StudyRules
 
     /// <summary>Whether a <see cref="Misreading"/> ends the question. Otherwise its result has a warning.</summary>
     public required bool RefusesMisreadings { get; init; }
+
+    /// <summary>Whether the category into which a chosen reference is merged becomes the reference also if they have no order.</summary>
+    public required bool MergesUnorderedReference { get; init; }
+
+    /// <summary>Whether the <see cref="CohortFlow"/> names weights of 0 among its conditions.</summary>
+    public required bool FlowsZeroWeights { get; init; }
 
     /// <summary>Chooses the grid of survival curves from the time variable, the analyst's step and chosen times.</summary>
     public required Func<Study, RowExpression, double?, double[], Task<TimeGrid>> TimeGridOf { get; init; }

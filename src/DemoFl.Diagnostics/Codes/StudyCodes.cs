@@ -189,15 +189,8 @@ internal static class StudyCodes
     public static readonly DiagnosticCode NotationReadOtherwise = new(
         "notation-read-otherwise",
         Analyst,
-        "A part of an expression has another meaning than in R, such as `name = value` that is read as a comparison.",
-        "Use the spelling that the text gives, and start a new job. A stored job or model keeps its reading."
-    );
-
-    public static readonly DiagnosticCode ReferenceChanged = new(
-        "reference-changed",
-        Analyst,
-        "The chosen reference category is empty or merged, so the model has another one.",
-        "Choose a frequent category as the reference."
+        "A job or model that an earlier release began reads a part of a formula or expression otherwise than R does.",
+        "Use the spelling that the text gives, and start a new job. The stored job or model keeps its reading."
     );
 
     public static readonly DiagnosticCode DifferenceInfinite = new(
@@ -240,20 +233,6 @@ internal static class StudyCodes
         Analyst,
         "The event of a binary outcome was chosen only by the categories' order, or by their words against that order.",
         "Name the event, as in `status == \"dead\"`."
-    );
-
-    public static readonly DiagnosticCode FactorOrderDiffers = new(
-        "factor-order-differs",
-        Analyst,
-        "In a rehearsal from R, a data frame orders a factor otherwise than the schema, so the model is not the one that R would fit.",
-        "Give the factor the schema's order, or draft the schema from the data frames."
-    );
-
-    public static readonly DiagnosticCode WeightsNotRobust = new(
-        "weights-not-robust",
-        Analyst,
-        "A weighted Cox model that was asked from R has the usual standard errors, whereas `coxph` has robust ones for fractional weights.",
-        "Give `robust = TRUE`, or `robust = FALSE` if the weights count persons."
     );
 
     public static readonly DiagnosticCode WeightsNotRounded = new(
@@ -299,13 +278,6 @@ internal static class StudyCodes
         "In a stored result, a group may span sites. It then counts once at each, so standard errors can be much too small. "
             + "A new job is refused.",
         "If every group lies within one site, write `site:COLUMN` for the group."
-    );
-
-    public static readonly DiagnosticCode SiteColumnIgnored = new(
-        "site-column-ignored",
-        Analyst,
-        "In a formula's groups, `site` stands for the data owners, and not for the schema's column of that name.",
-        "To use the column, give it another name in `derive`."
     );
 
     public static readonly DiagnosticCode GroupVarianceZero = new(

@@ -16,7 +16,7 @@ public sealed partial class JobValues
     /// <summary>The same settings as earlier releases submitted them. Release 7 wrote out only <c>%in%</c>.</summary>
     internal JobValues[] WithEarlierExpressions()
     {
-        // Release 8 also accepted as.Date of a time.
+        // Release 8 rewrote alike, but accepted as.Date of a time. A delegate of its own marks its texts as stored.
         bool convertsDates = Texts.Values.Any(text => text.Contains("as.Date", StringComparison.Ordinal));
         JobValues[] ofRelease8 = convertsDates ? [new(this) { WriteOut = text => RNotation.WriteOut(text) }] : [];
         return SubmittedExpressions.AreIn(this)

@@ -76,7 +76,8 @@ log_likelihood <- function(fit) {
 
 warn_of_unrounded_weights <- function(fit) {
   is_weighted <- !is.null(c(key_of(fit, "weights"), key_of(fit, "propensity")))
-  if (identical(fit$json[["family"]], "binomial") && is_weighted && !has_integer_weights(fit)) {
+  has_trials <- startsWith(trimws(fit$json[["formula"]]), "cbind")
+  if (identical(fit$json[["family"]], "binomial") && is_weighted && !has_trials && !has_integer_weights(fit)) {
     warn_now(
       code = "weights-not-rounded",
       "R's glm() rounds the weights of a logistic model in its log-likelihood, and DemoFl does not. ",
@@ -88,22 +89,6 @@ warn_of_unrounded_weights <- function(fit) {
 has_integer_weights <- function(fit) {
   weights <- key_of(fit, "weights")
   !is.null(weights) && identical(stored_model(fit)$fields[[weights]][["type"]], "integer")
-}
-
-# coxph() turns to robust errors by itself. The analyst who has given robust has chosen.
-warn_of_naive_errors <- function(result, diagnostics) {
-  for (fit in Filter(function(fit) has_model(fit) && is_cox(fit), c(list(result), result$questions))) {
-    written <- written_keys(fit)
-    is_open <- !is.null(written[["weights"]]) && is.null(written[["robust"]]) && !isTRUE(fit$json[["robust"]])
-    if (is_open && !has_integer_weights(fit)) {
-      weights <- key_of(fit, "weights")
-      text <- paste0(
-        "The Cox model with the weights ", weights, " has the usual standard errors. Unless those are integers, R's coxph() gives ",
-        "robust ones. Add robust = TRUE, or robust = FALSE if the weights count persons."
-      )
-      add_diagnostic(diagnostics, list(code = "weights-not-robust", severity = "warning", subject = weights, text = text))
-    }
-  }
 }
 
 # As for coxph(), a Cox model has NULL.

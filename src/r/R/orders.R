@@ -1,6 +1,6 @@
-# Warns if a rehearsal's data frames order a factor otherwise than its schema, so that R would fit another model to them.
+# Refuses a rehearsal whose data frames order a factor otherwise than its schema, so that R would fit another model to them.
 
-warn_of_orders <- function(result, frames, diagnostics) {
+require_orders <- function(result, frames) {
   columns <- columns_of(frames)
   for (fit in Filter(has_model, c(list(result), result$questions))) {
     model <- stored_model(fit)
@@ -9,16 +9,33 @@ warn_of_orders <- function(result, frames, diagnostics) {
       factors <- lapply(Filter(is.factor, columns[[name]]), plain_column)
       categories <- categories_of(model$fields[[name]])
       if (!has_positions(name, columns[[name]], categories, model)) {
-        warn_of_positions(name, categories, diagnostics)
+        refuse_positions(name, categories)
       }
+      require_same_coding(name, columns[[name]], model$fields[[name]], fit)
       is_ranked <- any(vapply(factors, is.ordered, NA)) && is_compared_by_rank(name, model)
       if (is_ranked && !has_order(factors, categories, identity)) {
-        warn_of_order(name, factors, categories, "Comparisons follow", diagnostics)
+        refuse_order(name, factors, categories, "Comparisons follow")
       }
       if (name %in% by_reference && !has_order(factors, categories, function(levels) levels[1])) {
-        warn_of_order(name, factors, categories, "The reference category, or the event of an outcome, follows", diagnostics)
+        refuse_order(name, factors, categories, "The reference category, or the event of an outcome, follows")
       }
     }
+  }
+}
+
+# The schema's column of 0 and 1 is a number, whereas R codes a frame's text, factor or logical values as categories.
+require_same_coding <- function(name, columns, field, fit) {
+  is_number <- identical(field[["type"]], "boolean") && identical(categories_of(field), c("0", "1"))
+  formula <- if (is_number && !any(vapply(columns, is.numeric, NA))) formula_call(fit)
+  model <- if (is_call(formula, "~")) tryCatch(stats::terms(eval(formula)), error = function(error) NULL)
+  codes <- attr(model, "factors")
+  own <- if (is.matrix(codes)) codes[rownames(codes) == quoted_name(name), ]
+  # The code 2 gives every category a column, as the first factor has in a model without an intercept.
+  if (any(own == 2) || (any(own > 0) && attr(model, "intercept") == 0)) {
+    fail(
+      "The schema has '", name, "' as the numbers 0 and 1, and these data frames have it as categories, for which R would fit another ",
+      "model. Write factor(", name, ") in every term, or make the column numeric."
+    )
   }
 }
 
@@ -63,12 +80,11 @@ has_positions <- function(name, columns, categories, model) {
   is_in_order && (!counts_all || is_as_in(levels)) && (!counts_used || is_as_in(used))
 }
 
-warn_of_positions <- function(name, categories, diagnostics) {
-  text <- paste0(
+refuse_positions <- function(name, categories) {
+  fail(
     "The model counts the positions of '", name, "' among the schema's categories ", toString(categories), ", and R counts other levels ",
     "in these data frames. Name the category in quotes, or list the levels with factor(", name, ", levels = c(...))."
   )
-  add_diagnostic(diagnostics, list(code = "factor-order-differs", severity = "warning", subject = name, text = text))
 }
 
 # Each site's factor may lack levels, so the schema is also right if it agrees with every one of them.
@@ -81,11 +97,10 @@ has_order <- function(factors, categories, part_of) {
   agrees(pooled_levels(factors)) || all(vapply(factors, function(factor) agrees(pooled_levels(list(factor))), NA))
 }
 
-warn_of_order <- function(name, factors, categories, consequence, diagnostics) {
-  text <- paste0(
+refuse_order <- function(name, factors, categories, consequence) {
+  fail(
     "The factor '", name, "' has the levels ", toString(pooled_levels(factors)), ", and the schema has ", toString(categories), ". ",
     consequence, " the schema, so R would fit another model to these data frames. ",
-    "Give the factor the schema's order, or draft the schema from the data frames."
+    "Give the factor the schema's order, make the column text, or draft the schema from the data frames."
   )
-  add_diagnostic(diagnostics, list(code = "factor-order-differs", severity = "warning", subject = name, text = text))
 }

@@ -21,8 +21,8 @@ predict.demofl_result <- function(object, newdata, type = NULL, se.fit = FALSE, 
     vcov(fit)
   }
   diagnostics <- new_diagnostics()
+  check_intercepts(fit, type, if (!missing(re.form)) list(re.form))
   check_centre(fit, reference, diagnostics)
-  check_intercepts(fit, type, if (!missing(re.form)) list(re.form), diagnostics)
   with_diagnostics(diagnostics, notes = FALSE, work = {
     linear <- linear_predictions(fit, newdata, diagnostics)
     if (is_linear(fit)) linear_form(fit, linear, se.fit, interval, level) else scaled_form(fit, linear, type, se.fit)
@@ -50,58 +50,40 @@ prediction_type <- function(fit, type) {
   if (is.null(type)) types[1] else one_of(type, types, "type")
 }
 
-add_shift <- function(diagnostics, subject, ...) {
-  add_diagnostic(diagnostics, list(code = "prediction-shifted", severity = "warning", subject = subject, text = paste0(...)))
-}
-
-# coxph() subtracts the means of each stratum's rows, and the mean offset.
+# coxph() subtracts the means of each stratum's rows, and the mean offset. A regression with strata adds their intercepts.
 check_centre <- function(fit, reference, diagnostics) {
-  if (!is_cox(fit)) {
+  if (!is_cox(fit) && !has_own_intercepts(fit)) {
     if (!is.null(reference)) {
-      fail("Only a Cox model takes the argument reference.")
+      fail("Only a Cox model or a regression with strata() takes the argument reference.")
     }
     return(invisible())
   }
-  if (is.null(reference)) {
-    add_shift(
-      diagnostics, "reference",
-      "These predictions are relative to a row of zeros and reference categories. R's default centres them on the means of each ",
-      "stratum, which stay at the sites. Add reference = \"zero\" to get the same numbers from both."
+  if (is.null(reference) || one_of(reference, c("strata", "sample", "zero"), "reference") != "zero") {
+    lacking <- if (is_cox(fit)) "the means of the sites' rows" else "the intercepts of the strata"
+    fail(
+      "R's predictions need ", lacking, ", which stay at the sites. ",
+      "Use reference = \"zero\" for predictions that are relative to a row of zeros and reference categories."
     )
-  } else if (one_of(reference, c("strata", "sample", "zero"), "reference") != "zero") {
-    fail("reference = \"", reference, "\" needs the means of the sites' rows, which the result lacks. Use reference = \"zero\".")
   }
-  if (length(calls_in(fit, "offset")) > 0) {
-    add_shift(
-      diagnostics, "offset",
+  if (is_cox(fit) && length(calls_in(fit, "offset")) > 0) {
+    text <- paste0(
       "These predictions add each row's offset as it is. R subtracts the mean offset of the sites' rows, so its linear predictors ",
       "differ from them by a constant."
     )
+    add_diagnostic(diagnostics, list(code = "prediction-shifted", severity = "warning", subject = "offset", text = text))
   }
 }
 
 # `random` is a list of the argument re.form, or NULL if that is missing.
-check_intercepts <- function(fit, type, random, diagnostics) {
+check_intercepts <- function(fit, type, random) {
   if (has_own_intercepts(fit) && type != "link") {
     fail(
       "The intercepts of the strata stay at the sites, so this model cannot predict the outcome. Fit it without strata(), ",
-      "or use type = \"link\" for differences between rows."
+      "or use type = \"link\" with reference = \"zero\" for differences between rows."
     )
   }
-  if (has_own_intercepts(fit)) {
-    add_shift(diagnostics, "strata", "These predictions lack the intercepts of the strata, so only their differences have a meaning.")
-  }
-  if (!has_random_intercept(fit)) {
-    return(invisible())
-  }
-  if (is.null(random)) {
-    add_shift(
-      diagnostics, "re.form",
-      "These predictions take the random intercept as 0. By default lme4 adds each group's own, which stays at the site. ",
-      "Add re.form = NA to get the same numbers from both."
-    )
-  } else if (!deparse1(random[[1]]) %in% c("NA", "~0")) {
-    fail("The random intercepts of the groups stay at the sites. Use re.form = NA, which takes them as 0.")
+  if (has_random_intercept(fit) && (is.null(random) || !deparse1(random[[1]]) %in% c("NA", "~0"))) {
+    fail("lme4 would add each group's random intercept, which stays at the site. Use re.form = NA, which takes it as 0.")
   }
 }
 
@@ -117,7 +99,7 @@ linear_predictions <- function(fit, newdata, diagnostics) {
   predicted <- if (nrow(rows) > 0) ask_for_predictions(fit, rows, diagnostics)
   linear <- list(fit = as.double(predicted[["linear predictor"]]), se.fit = as.double(predicted[["std. error"]]))
 
-  # As in R, an incomplete row gets NA without a warning. The program's note on strata repeats the warning above.
+  # As in R, an incomplete row gets NA without a warning. The argument reference has answered the note on strata.
   texts <- c(model$variable_names, calls_in(fit, "offset"), model[["derive"]])
   is_used <- vapply(names(rows), function(name) any(grepl(name, texts, fixed = TRUE)), NA)
   is_incomplete <- Reduce(`|`, lapply(rows[is_used], is.na), FALSE)

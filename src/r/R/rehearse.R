@@ -42,9 +42,7 @@ run_rehearsal <- function(parties, request, folder, resume, progress, options) {
       request$checksums <- sort(checksums_of(c(sources, sent$keys[["data"]])))
     }
     result <- with_request(result, request)
-    warn_of_orders(result, frames, diagnostics)
-    warn_of_naive_errors(result, diagnostics)
-    warn_of_own_functions(request, diagnostics)
+    require_orders(result, frames)
     result$diagnostics <- diagnostics_frame(diagnostics$found)
     result
   })

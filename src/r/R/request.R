@@ -99,8 +99,28 @@ filled_request <- function(request, env, parties, service) {
   scope <- list(env = env, tables = known_tables(request, parties, service), derived = character(), record = record)
   request$keys <- filled_keys(request$keys, scope)
   request[c("values", "spellings")] <- list(record$values, record$spellings)
-  request$own_functions <- record$own_functions
+  require_choice_of_errors(request, scope$tables)
   request
+}
+
+# coxph() turns to robust errors if a weight is fractional. Only the sites see the weights, so the schema or the analyst has to tell.
+require_choice_of_errors <- function(request, tables) {
+  questions_of <- function(keys) c(list(keys), if (is.list(keys[["questions"]])) keys[["questions"]])
+  is_open <- function(keys) is.list(keys) && !is.null(keys[["weights"]]) && is.null(keys[["robust"]])
+  if (!any(vapply(questions_of(request$keys), is_open, NA))) {
+    return(invisible())
+  }
+  for (keys in Filter(function(keys) is_open(keys) && identical(keys[["task"]], "cox"), questions_of(with_file_keys(request)))) {
+    weights <- key_value(keys[["weights"]], key = "weights")
+    formula <- if (!is.null(keys[["formula"]])) key_value(keys[["formula"]], key = "formula")
+    has_clusters <- any(grepl("(?<![\\w.])cluster\\s*\\(", formula, perl = TRUE))
+    if (weights != "none" && !has_clusters && !identical(tables$fields[[gsub("`", "", weights)]][["type"]], "integer")) {
+      fail(
+        "coxph() gives robust standard errors unless all weights are integers, and the schema does not say that of ", weights, ". ",
+        "Add robust = TRUE for sampling weights, or robust = FALSE if the weights count persons."
+      )
+    }
+  }
 }
 
 # What is known of the sites' columns. Files and projects are read only if the analyst has a variable whose name could be a column.

@@ -192,8 +192,6 @@ fetch_result <- function(job, folder) {
   }
   downloaded <- ask_about(job, "download", paste0("--out=", path.expand(folder)))
   result <- with_request(load_result(downloaded[["folder"]], job$diagnostics), job[["request"]])
-  warn_of_naive_errors(result, job$diagnostics)
-  warn_of_own_functions(job[["request"]], job$diagnostics)
   result$diagnostics <- diagnostics_frame(job$diagnostics$found)
   result
 }

@@ -40,7 +40,7 @@ fill_expression <- function(expression, scope, takes_list = FALSE) {
   if (!is.call(expression) || is_call(expression, c("$", "@", "::"))) {
     return(expression)
   }
-  note_own_function(expression, scope)
+  require_usual_function(expression, scope)
   if (is_call(expression, c("%in%", "==", "!="))) {
     require_comparable(as.list(expression)[-1], scope)
   }
@@ -96,22 +96,15 @@ is_column <- function(name, scope) {
   is.null(scope$tables$fields) || unescaped(name) %in% c(scope$tables$columns, scope$derived)
 }
 
-note_own_function <- function(call, scope) {
+# The program would take an analyst's own round() or between() for the usual one.
+require_usual_function <- function(call, scope) {
   name <- if (is.name(call[[1]])) as.character(call[[1]])
   found <- if (!is.null(name)) get0(name, scope$env, mode = "function")
   if (typeof(found) == "closure" && !isNamespace(topenv(environment(found)))) {
-    scope$record$own_functions <- union(scope$record$own_functions, name)
-  }
-}
-
-# The program refuses a function that it does not know, but takes an analyst's own round() or between() for the usual one.
-warn_of_own_functions <- function(request, diagnostics) {
-  for (name in request$own_functions) {
-    text <- paste0(
-      "The sites have used the usual ", name, "(), and not the function of that name in your R session. If you mean yours, write its ",
-      "body into the expression. Otherwise name the package, as in base::round(x)."
+    fail(
+      name, "() is a function of your R session, which the sites cannot run. Write its body into the expression. ",
+      "If you mean a usual function of that name, name its package, as in base::round(x)."
     )
-    add_diagnostic(diagnostics, list(code = "notation-read-otherwise", severity = "warning", subject = name, text = text))
   }
 }
 

@@ -34,7 +34,7 @@ freedom of \code{logLik} include variances and the intercepts of strata. A linea
 log-likelihood.
 
 \code{glm} rounds the weights of a logistic model in its log-likelihood, and DemoFl does not. \code{logLik} therefore gives the warning
-\code{weights-not-rounded}, unless the weights are a column of integers.
+\code{weights-not-rounded}, unless the weights are a column of integers, or the outcome is written with \code{cbind}.
 
 The formula has the values of your variables in place of their names.
 }

@@ -15,14 +15,15 @@ Applies a regression or Cox model to a data frame on this machine, with the deri
 \item{type}{\code{"link"} or \code{"response"}, and for a Cox model \code{"lp"} or \code{"risk"}. The default is R's.}
 \item{se.fit}{Whether to return standard errors too. They are robust if those of the fit are.}
 \item{interval, level}{For a linear model, \code{"confidence"} or \code{"prediction"}, and the confidence level. A new row has weight 1.}
-\item{reference}{For a Cox model, \code{"zero"}.}
+\item{reference}{For a Cox model or a regression with \code{strata()}, \code{"zero"}.}
 \item{re.form}{For a model with a random intercept, \code{NA}.}
 \item{question}{The name of a question, if the result is that of a study plan.}
 \item{\dots}{Required by the generic function. Further arguments are refused.}
 }
 \details{
-The means of the sites' rows, the baseline hazards, and the intercepts of strata and groups stay at the sites. A prediction that differs
-from R's by one of them has the warning \code{prediction-shifted}. That applies to a Cox model without \code{reference = "zero"} or with an
-offset, to a random intercept without \code{re.form = NA}, and to a regression with \code{strata()}, which has only \code{type = "link"}.
+The means of the sites' rows, the baseline hazards, and the intercepts of strata and groups stay at the sites. A Cox model therefore
+needs \code{reference = "zero"}, and a random intercept needs \code{re.form = NA}. A regression with \code{strata()} needs
+\code{reference = "zero"} too, and has only \code{type = "link"}. R centres a Cox model's offset even then, so such a prediction differs
+from R's by a constant, and has the warning \code{prediction-shifted}.
 }
 \value{A vector, matrix or list, as from \code{predict.lm}, \code{predict.glm} and \code{predict.coxph}. An incomplete row has \code{NA}.}

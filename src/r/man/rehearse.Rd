@@ -22,7 +22,7 @@ An interrupt stops the server and the nodes, and says how to resume.
 
 A data frame's columns may be numbers, logical values, text, factors, dates and times, also with the labels of haven or Hmisc. Declared
 missing values are read as \code{NA}, and row names are not used. The schema decides the order of categories, and a factor that would give
-a model another reference or event in R gives the warning \code{factor-order-differs}.
+a model another reference or event in R is refused.
 }
 \value{A \link[=read_result]{result}.}
 \examples{

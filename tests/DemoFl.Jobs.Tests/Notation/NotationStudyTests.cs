@@ -1,5 +1,7 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
+using DemoFl.Learning;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Notation;
@@ -30,24 +32,37 @@ public sealed class NotationStudyTests : InMemoryFolderTests
 
     /// <summary>The values of n are 0, 1 and 2, within wider bounds.</summary>
     [Theory]
-    [InlineData("relevel(factor(n), ref = 2)", "none", false, "factor(n) = 1", false)]
-    [InlineData("relevel(factor(n), ref = 2)", "none", true, "factor(n) = 2", true)]
-    [InlineData("relevel(factor(n), ref = 2)", "n > 0", false, "factor(n) = 2", true)]
-    [InlineData("relevel(code, ref = 2)", "none", false, "code = 4", false)]
-    [InlineData("relevel(code, ref = 6)", "none", false, "code = 6", true)]
-    [InlineData("C(code, Treatment(2))", "none", false, "code = 2", false)]
-    [InlineData("relevel(cut(n, -2:2), ref = 3)", "none", false, "cut(n, -2:2) = (0, 1]", false)]
-    [InlineData("relevel(factor(cut(n, -2:2)), ref = 3)", "none", false, "factor(cut(n, -2:2)) = (1, 2]", false)]
-    [InlineData("relevel(factor(code), ref = 2)", "code != '2'", false, "factor(code) = 4", false)]
-    public async Task Ask_NumberAsReference_IsAPositionOrWarns(string term, string where, bool isStored, string reference, bool warns)
+    [InlineData("relevel(factor(n), ref = 2)", "none", "factor(n) = 1")]
+    [InlineData("relevel(factor(n), ref = '2')", "n > 0", "factor(n) = 2")]
+    [InlineData("relevel(code, ref = 2)", "none", "code = 4")]
+    [InlineData("C(code, Treatment(2))", "none", "code = 2")]
+    [InlineData("relevel(cut(n, -2:2), ref = 3)", "none", "cut(n, -2:2) = (0, 1]")]
+    [InlineData("relevel(factor(cut(n, -2:2)), ref = 3)", "none", "factor(cut(n, -2:2)) = (1, 2]")]
+    [InlineData("relevel(factor(code), ref = 2)", "code != '2'", "factor(code) = 4")]
+    public async Task Ask_NumberAsReference_IsAPosition(string term, string where, string reference)
+    {
+        var result = await Sites.AskAsync($"regression | level=audited | formula=time ~ {term} | where={where}");
+
+        Assert.Contains($"Reference categories: {reference}.", result.Notes);
+        Assert.DoesNotContain(Misread, CodesOf(result));
+    }
+
+    [Theory]
+    [InlineData("relevel(factor(n), ref = 2)", "none", true, "factor(n) = 2")]
+    [InlineData("relevel(factor(n), ref = 2)", "n > 0", false, "factor(n) = 2")]
+    [InlineData("relevel(code, ref = 6)", "none", false, "code = 6")]
+    public async Task Ask_NumberThatIsReadAsALabel_IsRefusedUnlessRelease8BeganIt(string term, string where, bool isStored, string reference)
     {
         string job = $"regression | level=audited | formula=time ~ {term} | where={where}";
         var begun = isStored ? JobFactory.Make(Sites.ValuesOf(job).WithStoredExpressions()).Begin : null;
+        var refusal = await Assert.ThrowsAsync<NoAnswerException>(() => Sites.AskAsync(job, stored: begun));
+        Sites.Tamper = state => (StudyState.In(state.Content) with { Revision = Release8Study.Revision }).ToState();
 
         var result = await Sites.AskAsync(job, stored: begun);
 
+        Assert.Contains("write the category in quotes", refusal.Message, StringComparison.Ordinal);
         Assert.Contains($"Reference categories: {reference}.", result.Notes);
-        Assert.Equal(warns, CodesOf(result).Contains(Misread));
+        Assert.Contains(Misread, CodesOf(result));
     }
 
     [Fact]
@@ -90,26 +105,6 @@ public sealed class NotationStudyTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("y ~ x:treated", true)]
-    [InlineData("y ~ 0 + treated", true)]
-    [InlineData("y ~ x * treated", false)]
-    [InlineData("y ~ x:factor(treated)", false)]
-    [InlineData("y ~ x:as.numeric(treated)", false)]
-    public async Task Ask_ColumnOfZerosAndOnes_WarnsWhereRWouldGiveANumberFewerCoefficients(string formula, bool warns)
-    {
-        const string Schema = """
-            {"fields": [{"name": "y", "type": "number"}, {"name": "x", "type": "number"},
-              {"name": "treated", "type": "boolean", "trueValues": ["1"], "falseValues": ["0"]}]}
-            """;
-        string[] lines = ["y,x,treated", .. Enumerable.Range(0, 60).Select(row => $"{row * row % 17},{row},{row % 2}")];
-        var sites = new Hospitals(Folder, Schema, [lines, lines, lines]) { KeepsBooks = false };
-
-        var result = await sites.AskAsync($"regression | level=audited | formula={formula}");
-
-        Assert.Equal(warns, CodesOf(result).Contains(Misread));
-    }
-
-    [Theory]
     [InlineData("none", false)]
     [InlineData("no > 0", true)]
     public async Task Ask_Scale_SaysSoIfItsRowsAreNotAll(string where, bool hasNote)
@@ -130,14 +125,17 @@ public sealed class NotationStudyTests : InMemoryFolderTests
     }
 
     [Fact]
-    public void Make_DateOfATime_Warns()
+    public void Make_DateOfATime_IsRefusedUnlessTheJobIsStored()
     {
         Folder.Write("times.json", """{"fields": [{"name": "at", "type": "datetime"}, {"name": "x", "type": "number"}]}""");
         string[] keys = ["task=table-one", "level=audited", $"schema={Folder["times.json"]}"];
+        var job = JobFile.Read(null, [.. keys, "where=as.Date(at) == '2020-01-31'"]);
 
-        var kept = JobFactory.Make(JobFile.Read(null, [.. keys, "where=as.Date(at) == '2020-01-31'"]));
+        var refusal = Assert.ThrowsAny<FormatException>(() => JobFactory.Make(job));
+        var kept = JobFactory.Make(job.WithEarlierExpressions()[0]);
         var dropped = JobFactory.Make(JobFile.Read(null, [.. keys, "where=as_date(at) == '2020-01-31'"]));
 
+        Assert.Contains("write as_date(at)", refusal.Message, StringComparison.Ordinal);
         Assert.Equal([Misread], kept.Description.Diagnostics.Select(found => found.Code));
         Assert.Empty(dropped.Description.Diagnostics);
     }

@@ -87,7 +87,7 @@ public sealed class PredictionTests : InMemoryFolderTests
         );
     }
 
-    private static (FormulaPredictor Model, double[][] Rows) Open(TaskResult result, string table)
+    internal static (FormulaPredictor Model, double[][] Rows) Open(TaskResult result, string table)
     {
         var model = new FormulaPredictor(FormulaModel.Parse(result.Model));
         var values = new List<double[]>();

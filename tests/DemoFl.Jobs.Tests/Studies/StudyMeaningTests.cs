@@ -40,10 +40,11 @@ public sealed class StudyMeaningTests : InMemoryFolderTests
 
     [Theory]
     [InlineData("job", "job[T.nurse]", "job[T.actor + cook]")]
-    [InlineData("relevel(job, ref = 'actor')", "job[T.nurse]", "job[T.actor + cook]")]
+    [InlineData("relevel(job, ref = 'actor')", "job[T.clerk]", "job[T.nurse]")]
+    [InlineData("relevel(job, ref = 'cook')", "job[T.clerk]", "job[T.nurse]")]
     [InlineData("relevel(grade, ref = 'worst')", "grade[T.none]", "grade[T.slight]")]
     [InlineData("relevel(grade, ref = 'slight')", "grade[T.none]", "grade[T.marked + worst]")]
-    public async Task Regression_ARareCategory_IsTheReferenceOnlyOnAScale(string term, params string[] expected) =>
+    public async Task Regression_AMergedReference_IsTheCategoryThatHoldsIt(string term, params string[] expected) =>
         Assert.Equal(expected, Texts((await AskAsync($"regression | formula=years ~ {term}")).Tables[0], 0).Skip(1));
 
     [Fact]

@@ -56,10 +56,10 @@ public sealed class RNotationTests
     [InlineData("ifelse(size = 'large' and age > 50, 1, 0)", 1)]
     [InlineData("ifelse(age = gap, 1, 0)", Missing)]
     [InlineData("I(event = false)", 1)]
-    public void WriteOut_ComparisonThatHasNoMeaningInR_StillWorksWithAWarning(string text, double expected)
+    public void WriteOut_ComparisonThatHasNoMeaningInR_IsAComparison(string text, double expected)
     {
         Assert.Equal(expected, Bind(text).Evaluate(Row));
-        Assert.Equal("notation-read-otherwise", Assert.Single(NotationWarnings.OfArguments(RNotation.WriteOut(text))).Code);
+        Assert.Empty(NotationWarnings.OfArguments(RNotation.WriteOut(text)));
     }
 
     [Theory]

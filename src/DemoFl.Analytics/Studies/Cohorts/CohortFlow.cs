@@ -40,9 +40,12 @@ internal sealed class CohortFlow
             _conditions = [.. _conditions[..last], FilterSteps.Join(_conditions[last..])];
         }
 
-        // Weights of 0 share the last condition's step, whose end follows from the result anyway. So they reveal no further stage.
-        var nonZero = study.Cohort.NonZero.Select(weight => new FilterStep($"{weight.Name} != 0", [weight]));
-        _conditions[^1] = FilterSteps.Join([_conditions[^1], .. nonZero]);
+        if (study.Rules.FlowsZeroWeights && study.Cohort.NonZero is not [])
+        {
+            // Weights of 0 share the last condition's step, whose end follows from the result anyway. So they reveal no further stage.
+            var nonZero = study.Cohort.NonZero.Select(weight => new FilterStep($"{weight.Name} != 0", [weight]));
+            _conditions[^1] = FilterSteps.Join([_conditions[^1], .. nonZero]);
+        }
 
         string[] ofWeights = study.Cohort.WeightedStrata is null ? [] : ["at a site with one arm"];
         _steps = [.. _conditions.Select(condition => condition.Text), "missing values", .. ofWeights];

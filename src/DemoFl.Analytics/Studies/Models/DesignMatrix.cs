@@ -112,6 +112,23 @@ internal sealed class DesignMatrix
         return [.. products.Select(Product)];
     }
 
+    /// <summary>
+    /// Whether a term has columns only for the rows in which one of its variables is 1, and no other term has the rest of it for the
+    /// remaining rows. That holds for <c>treated</c> in <c>treated + treated:dose</c>.
+    /// </summary>
+    public bool IsConfinedBy(int[] term, int variable)
+    {
+        if (!_formula.IsNumberInR(_formula.Variables[variable]))
+        {
+            return false;
+        }
+
+        int at = term.IndexOf(variable);
+        int[] margin = Array.FindAll(term, other => other != variable);
+        bool hasMargin = Array.Exists(_formula.Terms, other => !other.Contains(variable) && margin.All(other.Contains));
+        return !hasMargin && _columns.TrueForAll(column => column.Term != term || column.Levels[at] > 0);
+    }
+
     /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
     public bool IsInteraction(RowExpression column)
     {
@@ -175,6 +192,14 @@ internal sealed class DesignMatrix
             new Misreading("coding", Text).Report(study);
         }
 
+        if (design.Columns.Length > MaxColumns)
+        {
+            throw new StudyRefusal(
+                $"the model has more than {MaxColumns} coefficients, counting the intercept and those of each category; leave terms "
+                    + "out or merge categories"
+            );
+        }
+
         long allowed = Math.Min(MaxColumns, study.Counts.Rows / RowsPerCoefficient);
         if (design.Columns.Length == 0 || design.Columns.Length > allowed)
         {
@@ -219,8 +244,15 @@ internal sealed class DesignMatrix
                 return ModelFormula.Releveled(merged, reference);
             }
 
-            FactorReference.Lacking(merged, reference).Report(study);
-            return ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
+            string? holder = study.Rules.MergesUnorderedReference || study.Labels.IsOrdered(merged)
+                ? study.Labels.MergedInto(merged, reference)
+                : null;
+            if (holder is null)
+            {
+                FactorReference.Lacking(merged, reference).Report(study);
+            }
+
+            return ModelFormula.Releveled(merged, holder);
         }
     }
 

@@ -86,10 +86,13 @@ internal static class DesignSupport
     /// </summary>
     private static (Tabulation Cells, Func<long, bool> Passes) SupportOf(Study study, DesignMatrix design, int[] term)
     {
-        var variables = Array.ConvertAll(term, variable => design.Variables[variable]);
+        // In treated + treated:dose, the untreated rows need not vary in their dose.
+        bool isSlope = Array.Exists(term, variable => !design.Variables[variable].HasLevels);
+        int[] confining = isSlope ? Array.FindAll(term, variable => design.IsConfinedBy(term, variable)) : [];
+        RowExpression[] variables = [.. term.Except(confining).Select(variable => design.Variables[variable])];
         var factors = Array.FindAll(variables, variable => variable.HasLevels);
         var numbers = Array.FindAll(variables, variable => !variable.HasLevels);
-        var cells = Tabulation.Of(factors);
+        var cells = confining.Aggregate(Tabulation.Of(factors), (all, variable) => all.InGroup(design.Variables[variable], 1));
         if (numbers is not [])
         {
             return (cells.Varying(DesignMatrix.Product(numbers)), IsEnough);

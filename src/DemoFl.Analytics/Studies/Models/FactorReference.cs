@@ -77,12 +77,9 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
         return Category;
     }
 
-    /// <summary>The fault of a reference that is not among a factor's categories once the rare ones are merged.</summary>
+    /// <summary>The fault of a reference that no category of the model holds.</summary>
     public static Misreading Lacking(RowExpression factor, string reference) =>
-        new(
-            $"{factor.Name}: {reference}",
-            $"the reference {reference} of '{factor.Name}' is empty, or is merged because it has too few rows; choose a frequent category"
-        );
+        new($"{factor.Name}: {reference}", $"the reference {reference} of '{factor.Name}' has too few rows; choose a frequent category");
 
     /// <summary>The text or number of <c>"b"</c>, <c>ref = "b"</c> or <c>Treatment(reference = "b")</c>; otherwise null.</summary>
     private static Syntax? LiteralIn(Syntax option)

@@ -44,7 +44,7 @@ internal sealed class FormulaMisreadings
         Add(
             "site",
             "as the groups of a random intercept, site can mean the data owners or the schema's column of that name; for the column, add "
-                + "centre = site to derive and write (1 | centre), and for the owners, take the column out of the schema"
+                + "centre = site to derive and write (1 | site:centre), and for the owners, take the column out of the schema"
         );
 
     /// <param name="removed">The operand after a minus.</param>

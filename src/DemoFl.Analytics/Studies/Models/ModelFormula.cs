@@ -7,7 +7,10 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>A model formula in the notation of R and statsmodels (Wilkinson and Rogers, Applied Statistics 22, 1973).</summary>
 internal sealed class ModelFormula
 {
-    private const int MaxTerms = 100;
+    private const int MaxTerms = DesignMatrix.MaxColumns;
+
+    /// <summary>A part of a formula may have more terms than the whole, as the dot has in <c>. - a - b</c>.</summary>
+    private const int MaxTermsOfPart = 3 * MaxTerms;
 
     private readonly ExpressionScope _scope;
     private readonly Dictionary<string, FactorReference> _references = [];
@@ -34,6 +37,11 @@ internal sealed class ModelFormula
         Groups = new FormulaGroups(scope, _misreadings);
         BigInteger[] terms = [.. Expand(right).OrderBy(BigInteger.PopCount)];
         BigInteger[] fitted = Array.FindAll(terms, HasCoefficients);
+        if (fitted.Length > MaxTerms)
+        {
+            throw TooManyTerms(right);
+        }
+
         int[] used = [.. Enumerable.Range(0, _named.Count).Where(bit => Array.Exists(fitted, term => Has(term, bit)))];
         Variables = Array.ConvertAll(used, bit => _named.GetAt(bit).Value ?? Groups.FactorOf(_strata[bit]));
         Terms = Array.ConvertAll(fitted, IndicesOf);
@@ -134,14 +142,16 @@ internal sealed class ModelFormula
             _ => [syntax],
         };
 
-    private bool HasCoefficients(BigInteger term) => !_strata.Keys.Aggregate(term, (rest, bit) => rest & ~(BigInteger.One << bit)).IsZero;
+    private static ExpressionException TooManyTerms(Syntax syntax) =>
+        syntax.Error($"it has more than {MaxTerms} terms, and a model has at most {MaxTerms} coefficients; leave some out");
 
-    private BigInteger[] Bounded(Syntax syntax, IEnumerable<BigInteger> terms)
+    private static BigInteger[] Bounded(Syntax syntax, IEnumerable<BigInteger> terms)
     {
-        BigInteger[] distinct = [.. terms.Distinct()];
-        bool areFew = distinct.Length <= 2 * MaxTerms && distinct.Count(HasCoefficients) <= MaxTerms;
-        return areFew ? distinct : throw syntax.Error($"it has more than {MaxTerms} terms");
+        BigInteger[] distinct = [.. terms.Distinct().Take(MaxTermsOfPart + 1)];
+        return distinct.Length <= MaxTermsOfPart ? distinct : throw TooManyTerms(syntax);
     }
+
+    private bool HasCoefficients(BigInteger term) => !_strata.Keys.Aggregate(term, (rest, bit) => rest & ~(BigInteger.One << bit)).IsZero;
 
     /// <summary>The terms, each a set of variables as a bit mask.</summary>
     private BigInteger[] Expand(Syntax syntax) =>

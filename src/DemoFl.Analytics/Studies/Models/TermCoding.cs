@@ -11,7 +11,7 @@ internal static class RCoding
     /// <inheritdoc cref="TermCoding"/>
     public static bool[][] Of(ModelFormula formula, bool hasBaseline)
     {
-        // Without an intercept, the first factor that would leave out its reference keeps it.
+        // Without an intercept, the first factor of all terms keeps its reference.
         bool lacksConstant = !formula.HasIntercept && !hasBaseline;
         List<int[]> earlier = [.. formula.TermsOfStrata];
         List<bool[]> coding = [];
@@ -31,7 +31,7 @@ internal static class RCoding
                 int[] margin = [.. term.Where(other => other != index)];
                 bool hasMargin = margin is [] || earlier.Exists(known => margin.All(known.Contains));
                 dropsReference[at] = hasMargin && !lacksConstant;
-                lacksConstant &= !hasMargin;
+                lacksConstant = false;
             }
 
             earlier.Add(term);

@@ -9,13 +9,12 @@ sites <- withr::with_seed(3, lapply(trial_sites(), function(rows) {
   rows$stage <- factor(sample(c("I", "II", "III"), nrow(rows), TRUE))
   rows$visits <- stats::rpois(nrow(rows), rows$days / 200 + 1)
   rows$copies <- sample(1:3, nrow(rows), TRUE)
-  rows$id <- sample(15, nrow(rows), TRUE)
+  rows$block <- sample(15, nrow(rows), TRUE)
   rows
 }))
 pooled <- pooled_rows(sites)
 schema <- suppressWarnings(draft_schema(sites, target = "died"))
 edges <- c(-Inf, 55, 65, Inf)
-ceiling <- eval(quote(function(x) trunc(x) + 1), globalenv())
 newdata <- transform(pooled[c(1:20, 300:310), c("age", "arm", "stage", "days", "site")], age = replace(age, 3, NA))
 
 model_of_formula <- function(formula, ...) list(task = "regression", formula = formula, ...)
@@ -30,10 +29,12 @@ study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, folde
   cox_small = list(task = "cox", formula = Surv(days, died) ~ arm, subset = age > 45),
   stratified = model_of_formula(died ~ age + strata(site), weights = ~ age / 60),
   robust = list(task = "cox", formula = Surv(days, died) ~ arm + offset(age / 50), robust = TRUE),
-  weighted = list(task = "cox", formula = Surv(days, died) ~ arm, weights = age / 60),
+  weighted = list(task = "cox", formula = Surv(days, died) ~ arm, weights = age / 60, robust = TRUE),
+  by_stratum = list(task = "cox", formula = Surv(days, died) ~ age * strata(stage)),
+  trials = model_of_formula(cbind(copies - 1, visits) ~ age + arm, family = binomial, weights = ~ age / 60),
   counted = list(task = "cox", formula = Surv(days, died) ~ arm, weights = copies),
   chosen = list(task = "cox", formula = Surv(days, died) ~ arm, weights = ceiling(age), robust = FALSE),
-  random = model_of_formula(score ~ age + (1 | id)),
+  random = model_of_formula(score ~ age + (1 | block)),
   powers = model_of_formula(score ~ poly(age, 2, raw = TRUE) * stage),
   curves = list(task = "survival", formula = Surv(days, died) ~ arm)
 )))
@@ -115,13 +116,14 @@ test_that("predictions equal R's, with NA for an incomplete row", {
 
 test_that("a prediction that would differ from R's is refused, or has a warning", {
   row <- newdata[newdata$age > 45, ][1, ]
-  expect_warning(predict(fits$cox, row), 'reference = "zero"', class = "prediction-shifted")
+  expect_error(predict(fits$cox, row), 'reference = "zero"', class = "demofl_error")
   expect_error(predict(fits$cox, row, reference = "sample"), "means of the sites' rows")
   expect_error(predict(fits$cox, row, type = "survival"), "baseline hazard")
   expect_warning(predict(fits$robust, row, reference = "zero"), "mean offset", class = "prediction-shifted")
   expect_error(predict(fits$stratified, row, type = "response"), "intercepts of the strata")
-  expect_warning(predict(fits$stratified, row), class = "prediction-shifted")
-  expect_warning(predict(fits$random, row), "re.form = NA", class = "prediction-shifted")
+  expect_error(predict(fits$stratified, row), 'reference = "zero"', class = "demofl_error")
+  expect_same(expect_no_warning(predict(fits$stratified, row, reference = "zero")), coef(fits$stratified) * row$age)
+  expect_error(predict(fits$random, row), "re.form = NA", class = "demofl_error")
   expect_same(predict(fits$random, row, re.form = NA), sum(coef(fits$random) * c(1, row$age)))
   undefined <- fits$poisson
   undefined$tables$coefficients$coefficient[4] <- NA
@@ -151,12 +153,52 @@ test_that("parameters that are no coefficients count, and unrounded weights have
   expect_error(deviance(fits$random), "random intercept")
 })
 
-test_that("a Cox model has a warning if coxph() would turn to robust errors", {
-  expect_equal(study$diagnostics$subject[study$diagnostics$code == "weights-not-robust"], "age/60")
+test_that("a Cox model whose weights may be fractional needs a choice of errors, and each choice is coxph's", {
+  weighted <- list(task = "cox", formula = Surv(days, died) ~ arm, weights = ~ age / 60)
+  expect_error(do.call(rehearse, c(list(sites, schema = schema), weighted)), "robust = TRUE", class = "demofl_error")
+  expect_error(rehearse(sites, task = "study", schema = schema, questions = list(one = weighted)), "robust = TRUE", class = "demofl_error")
+  formula <- Surv(days, died) ~ arm + strata(site)
+  expect_same(vcov(fits$weighted), vcov(survival::coxph(formula, pooled, weights = age / 60)))
+  expect_same(vcov(fits$counted), vcov(survival::coxph(formula, pooled, weights = copies)))
+  expect_same(vcov(fits$chosen), vcov(survival::coxph(formula, pooled, weights = ceiling(age))))
 })
 
-test_that("a function of the session that hides a usual one has a warning", {
-  expect_equal(study$diagnostics$subject[study$diagnostics$code == "notation-read-otherwise"], "ceiling")
+test_that("a function of the session that hides a usual one is refused, unless its package is named", {
+  ceiling <- eval(quote(function(x) trunc(x) + 1), globalenv())
+  ask <- function(formula) new_request(NULL, list(task = "regression", schema = schema, formula = formula), environment(), sites)
+  expect_error(ask(score ~ ceiling(age)), "function of your R session", class = "demofl_error")
+  expect_no_error(ask(score ~ base::ceiling(age)))
+})
+
+test_that("a frame that orders a factor otherwise than the schema is refused, and text follows the schema", {
+  ask <- function(recode) {
+    frames <- lapply(sites, function(rows) replace(rows, "arm", list(recode(rows$arm))))
+    suppressWarnings(rehearse(frames, task = "regression", schema = schema, formula = arm ~ age, progress = FALSE))
+  }
+  expect_error(ask(function(arm) relevel(arm, "drug")), "'arm' has the levels drug, placebo", class = "demofl_error")
+  expect_same(coef(ask(as.character)), coef(glm(arm ~ age, binomial, pooled, epsilon = 1e-14)))
+})
+
+test_that("a column of 0 and 1 is a number, and a frame that holds it as text is refused where R would code it otherwise", {
+  coded <- function(recode) lapply(sites, function(rows) transform(rows, treated = recode(as.integer(arm == "drug"))))
+  schema <- suppressWarnings(draft_schema(coded(identity), target = "died"))
+  ask <- function(frames, formula) {
+    suppressWarnings(rehearse(frames, task = "regression", schema = schema, formula = formula, progress = FALSE))
+  }
+  nested <- score ~ treated + treated:age
+  stated <- score ~ factor(treated) + factor(treated):age
+  expect_as_in_r(coef(ask(coded(identity), nested), names = "R"), coef(lm(nested, pooled_rows(coded(identity)))))
+  expect_error(ask(coded(as.character), nested), "Write factor\\(treated\\)", class = "demofl_error")
+  expect_same(coef(ask(coded(as.character), stated)), coef(lm(nested, pooled_rows(coded(as.character)))))
+})
+
+test_that("effects by stratum and events of trials have R's names, figures and predictions", {
+  by_stratum <- survival::coxph(Surv(days, died) ~ age * strata(stage) + strata(site), pooled)
+  expect_as_in_r(coef(fits$by_stratum, names = "R"), coef(by_stratum))
+  trials <- suppressWarnings(glm(cbind(copies - 1, visits) ~ age + arm, binomial, pooled, weights = age / 60, epsilon = 1e-14))
+  expect_as_in_r(coef(fits$trials, names = "R"), coef(trials))
+  expect_as_in_r(expect_no_warning(AIC(fits$trials)), AIC(trials))
+  expect_as_in_r(predict(fits$trials, newdata, "response"), predict(trials, newdata, "response"))
 })
 
 test_that("anova refuses fits that are not nested, or may be of different rows", {

@@ -118,7 +118,7 @@ test_that("a job file's schema, derived columns and filter count too", {
   skip_without_program()
   withr::local_dir(withr::local_tempdir())
   write_text(json_of(trial_schema), "schema.json")
-  writeLines(c("task: cox", "schema: schema.json", "derive: [years = days / 365, old = age > 70]", "where: not old"), "job.yaml")
+  writeLines(c("task: regression", "schema: schema.json", "derive: [years = days / 365, old = age > 70]", "where: not old"), "job.yaml")
   age <- years <- cutoff <- 2
   expect_equal(sent_by(job = "job.yaml", schema = NULL, subset = years + age > cutoff), "where=(not old) & (years + age > 2)")
   years <- none <- NULL
