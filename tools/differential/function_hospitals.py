@@ -15,7 +15,7 @@ CODE = '''
 import json, pathlib, random, time
 import demofl, numpy as np
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def newton(table, beta, gates, step):
     site = int(table["site"].iloc[0])
     pathlib.Path(gates, "news").write_text(json.dumps(["began", step, site, None]) + "\\n")
@@ -31,7 +31,7 @@ def newton(table, beta, gates, step):
 def power(table, exponent):
     return float((table["age"] ** exponent).sum())
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def noise(table, size):
     return np.random.default_rng(int(table["site"].iloc[0])).uniform(1, 2, size)
 '''

@@ -18,17 +18,17 @@ import demofl
 def age(table):
     return repr(float(table["age"].iloc[0]))
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def raises(table):
     warnings.warn(age(table))
     raise ValueError(age(table))
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def crashes(table):
     print(age(table), "core", resource.getrlimit(resource.RLIMIT_CORE), flush=True)
     os.abort()
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def hangs(table):
     pathlib.Path("/job/out/rows").write_text(age(table))
     time.sleep(600)

@@ -53,8 +53,8 @@ internal static class FunctionCodes
     public static readonly DiagnosticCode ChecksIncomplete = new(
         "checks-incomplete",
         Analyst,
-        "A site function cannot be run again on the sample, or fails on its parts, so some checks for mistakes were left out.",
-        "Compare a rehearsal with the result on the pooled rows."
+        "A site function gives no result on the sample or on its parts, so some checks for mistakes were left out.",
+        "Give a `sample` on which it runs, or compare a rehearsal with the result on the pooled rows."
     )
     {
         Severity = DiagnosticSeverity.Note,

@@ -54,8 +54,8 @@ internal static class ModelCodes
     public static readonly DiagnosticCode PredictionShifted = new(
         "prediction-shifted",
         Analyst,
-        "In R, `predict` lacks a term that stays at the sites: a Cox model's centre, or the intercept of a stratum or group.",
-        "Use only differences between rows, or add `reference = \"zero\"` for a Cox model and `re.form = NA` for a random intercept."
+        "In R, `predict` lacks a term that stays at the sites: a Cox model's mean offset, or the intercept of a stratum.",
+        "Use only differences between rows."
     );
 
     public static readonly DiagnosticCode CoefficientUndefined = new(

@@ -16,6 +16,12 @@ internal sealed class SampleFunctions : IAsyncDisposable
 {
     private const int OutputLines = 20;
 
+    /// <summary>The time for a function with a stated result on the sample. It may be too slow for this machine.</summary>
+    private static readonly TimeSpan OptionalRun = TimeSpan.FromSeconds(10);
+
+    /// <summary>The functions with a stated result that have given none on the sample. They are not tried again.</summary>
+    private readonly HashSet<string> _unchecked = [];
+
     /// <summary>The code's last lines in the current call. They are shown only with a failure, because the rows are not real.</summary>
     private readonly ConcurrentQueue<string> _output = new();
     private ISampleSite? _functions;
@@ -125,7 +131,7 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
 
         var run = new SampleRun(request.Function, isReleased, ArgumentsOf(request));
-        var result = await RunAsync(run, cancel);
+        var result = await RunAsync(run, _deadline, cancel);
         var mark = Marks!.First(known => known.Name == request.Function);
         if (mark.IsKept)
         {
@@ -137,6 +143,37 @@ internal sealed class SampleFunctions : IAsyncDisposable
         var facts = new CallFacts(mark, FollowsOthers: _runs > 1, HasSiteArguments: request.SiteArguments is not null);
         await _checks!.RunAsync(run with { Labels = (layout as SummedLayout)?.Labels }, result, facts, cancel);
         return layout;
+    }
+
+    /// <summary>Checks the sums of a call that states its result's layout, if its function gives a result on the sample.</summary>
+    /// <exception cref="SampleFailedException">The function has a mistake.</exception>
+    public async Task CheckStatedAsync(DriverRequest request, CancellationToken cancel)
+    {
+        var run = new SampleRun(request.Function, IsReleased: false, request.Arguments);
+        var mark = Marks?.First(known => known.Name == run.Function);
+        if (_table is null || mark is null || !SampleChecks.HasSums(mark) || _unchecked.Contains(run.Function) || !_checks!.IsDue(run))
+        {
+            return;
+        }
+
+        bool isOptional = !HasRefused(run.Function);
+        SampleResult result;
+        ResultLayout layout;
+        try
+        {
+            result = await RunAsync(run, isOptional ? OptionalRun : _deadline, cancel);
+            layout = ResultLayout.Of(result.Value, maxRows: 0);
+        }
+        catch (Exception e) when (isOptional && e is SampleFailedException or InvalidDataException)
+        {
+            _unchecked.Add(run.Function);
+            string text = $"{run.Function} is not checked for mistakes: it gives no result on {Name} within {OptionalRun.Seconds} s.";
+            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(run.Function, text));
+            return;
+        }
+
+        var facts = new CallFacts(mark, FollowsOthers: _runs > 1, HasSiteArguments: false);
+        await _checks.RunAsync(run with { Labels = (layout as SummedLayout)?.Labels }, result, facts, cancel);
     }
 
     public async ValueTask DisposeAsync()
@@ -180,12 +217,12 @@ internal sealed class SampleFunctions : IAsyncDisposable
         }
     }
 
-    private async Task<SampleResult> RunAsync(SampleRun run, CancellationToken cancel)
+    private async Task<SampleResult> RunAsync(SampleRun run, TimeSpan limit, CancellationToken cancel)
     {
         _output.Clear();
         _runs++;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(_deadline);
+        deadline.CancelAfter(limit);
         try
         {
             return await _functions!.RunAsync(run, deadline.Token);

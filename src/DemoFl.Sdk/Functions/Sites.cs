@@ -78,7 +78,7 @@ public sealed class Sites : IAsyncDisposable
     /// <summary>Calls a summed function at every site, and returns the totals.</summary>
     /// <param name="function">Its name.</param>
     /// <param name="arguments">Its arguments, which the server and the sites see; null for none.</param>
-    /// <param name="returns">An example of the result, whose values are ignored. The function then does not run on the sample.</param>
+    /// <param name="returns">An example of the result, whose values are ignored. The function then need not run on the sample.</param>
     /// <param name="cancellationToken">Cancels the call, and leaves the job open.</param>
     /// <exception cref="SiteFunctionException">The call has failed, and the job is still open.</exception>
     /// <exception cref="FederationException">The job cannot continue.</exception>

@@ -10,10 +10,38 @@ internal static class UnusableCells
 {
     private const int Shown = 3;
 
+    /// <summary>A category that was rare at each site has more rows in a larger table, but hardly a larger share than this.</summary>
+    private const double LargestRareShare = 0.05;
+
+    /// <summary>Passes on the predictions of a table's rows, up to the first unusable input.</summary>
+    /// <exception cref="InvalidDataException">An input is unusable.</exception>
+    public static IEnumerable<T> Guard<T>(SchemaRows rows, IEnumerable<T> predictions)
+    {
+        int seen = 0;
+        foreach (var prediction in predictions)
+        {
+            // Only the whole table shows whether a value is rare.
+            int found = rows.Misfits.WithRare.Count();
+            if (found > seen && rows.Misfits.WithRare.Skip(seen).Any(misfit => IsOfInput(misfit) && misfit.Field.RareAs is null))
+            {
+                // The message counts all rows with such a cell.
+                while (rows.Read()) { }
+
+                break;
+            }
+
+            seen = found;
+            yield return prediction;
+        }
+
+        RequireNoneInInputs(rows);
+
+        bool IsOfInput(Misfit misfit) => misfit.Field.Name != TargetOf(rows) && IsUnusable(misfit);
+    }
+
     /// <summary>Refuses such cells among the rows so far, except in the target's column, which a prediction does not use.</summary>
     /// <exception cref="InvalidDataException">There are some.</exception>
-    public static void RequireNoneInInputs(SchemaRows rows) =>
-        RequireNone(rows, rows.Schema.Target is { } target ? rows.Schema.Fields[target].Name : null);
+    public static void RequireNoneInInputs(SchemaRows rows) => RequireNone(rows, TargetOf(rows));
 
     /// <summary>Refuses such cells among the rows so far.</summary>
     /// <param name="rows">The table.</param>
@@ -21,8 +49,9 @@ internal static class UnusableCells
     /// <exception cref="InvalidDataException">There are some.</exception>
     public static void RequireNone(SchemaRows rows, string? unused = null)
     {
-        var columns = rows.Misfits.All.Where(misfit => misfit.Field.Name != unused && IsUnusable(misfit)).GroupBy(misfit => misfit.Field.Name);
-        Misfit[] examples = [.. columns.Where(misfits => !AreFewAndRare([.. misfits])).Select(misfits => misfits.First())];
+        var unusable = rows.Misfits.All.Where(misfit => misfit.Field.Name != unused && IsUnusable(misfit));
+        var columns = unusable.GroupBy(misfit => misfit.Field.Name).Where(misfits => !AreRare([.. misfits], rows.Misfits));
+        Misfit[] examples = [.. columns.Select(misfits => misfits.First())];
         if (examples is [])
         {
             return;
@@ -34,6 +63,8 @@ internal static class UnusableCells
                 + ",mapping=FILE to the table's path."
         );
     }
+
+    private static string? TargetOf(SchemaRows rows) => rows.Schema.Target is { } target ? rows.Schema.Fields[target].Name : null;
 
     private static bool IsUnusable(Misfit misfit) =>
         misfit.Kind switch
@@ -56,10 +87,17 @@ internal static class UnusableCells
         return hasOnlyNines && ((value < 0 && field.Minimum >= 0) || Math.Abs(value) > 2 * largestBound);
     }
 
-    /// <summary>The values that <c>rareAs</c> accepts may fill a table of a few rows, as they do for one new patient.</summary>
-    private static bool AreFewAndRare(Misfit[] misfits)
+    /// <summary>Whether <c>rareAs</c> covers a column's unknown categories. They may fill a table of a few rows.</summary>
+    private static bool AreRare(Misfit[] misfits, MisfitList all)
     {
-        bool areCategories = Array.TrueForAll(misfits, misfit => misfit is { Kind: MisfitKind.NoLevel, Field.RareAs: not null });
-        return areCategories && misfits.Sum(misfit => misfit.Count) < FieldDraft.LeastRows;
+        if (!Array.TrueForAll(misfits, misfit => misfit is { Kind: MisfitKind.NoLevel, Field.RareAs: not null }))
+        {
+            return false;
+        }
+
+        long unknown = all.Others + all.WithRare.Where(misfit => misfit.Field.Name == misfits[0].Field.Name).Sum(misfit => misfit.Count);
+        return IsWithin(misfits.Max(misfit => misfit.Count), LargestRareShare) && IsWithin(unknown, MisfitList.RareCategories);
+
+        bool IsWithin(long count, double share) => count < FieldDraft.LeastRows || count <= share * all.CountRows();
     }
 }

@@ -30,7 +30,10 @@ public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<Imm
     }
 
     /// <inheritdoc/>
-    public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default)
+    public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default) =>
+        UnusableCells.Guard(rows, AnswerAll(rows, cancellation));
+
+    private IEnumerable<TableAnswer> AnswerAll(SchemaRows rows, CancellationToken cancellation)
     {
         var schema = Task.Schema;
         var values = new float[Inputs.Features.Length];
@@ -45,8 +48,6 @@ public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<Imm
                 Predict(values)
             );
         }
-
-        UnusableCells.RequireNoneInInputs(rows);
     }
 
     /// <summary>Predicts rows whose values are by schema field.</summary>

@@ -155,7 +155,7 @@ class Sites:
         by_site
             For a released function: further arguments for each site, by the site's name.
         returns
-            An example of the result, whose values are ignored. The function then does not run on the sample.
+            An example of the result, whose values are ignored. The function then need not run on the sample.
         max_rows
             For a released function: the most rows that one site may return in this call.
         """

@@ -96,6 +96,7 @@ def test_rare_as_takes_a_rare_category_but_no_other_coding():
 
     with pytest.warns(UserWarning, match="count as 'other'"):
         assert trees.encode(booster, {"job": ["mayor"]}).tolist() == [[1]]
+        assert trees.encode(booster, {"job": ["clerk"] * 988 + ["mayor"] * 12}).sum() == 12
     for jobs in (["clerk"] * 90 + ["C"] * 10, list("ABCDEFGHIJ")):
         with pytest.raises(ValueError, match="not among the model's categories"):
             trees.encode(booster, {"job": jobs})

@@ -245,7 +245,9 @@ impossible_comparison <- function(cells, values, data) {
   if (!is.character(values) && !(is.numeric(values) && is.factor(cells))) {
     return(NULL)
   }
+  # A test for missing values often includes the empty text.
   texts <- as.character(values[!is.na(values)])
+  texts <- texts[nzchar(trimws(texts))]
   if (is.logical(cells) && !all(is.na(cells))) {
     is_possible <- texts %in% c("TRUE", "FALSE")
     advice <- "A yes-or-no column is logical, so use it as it is."

@@ -32,9 +32,9 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["sizes of folds"] = ("", table => [.. Counts([.. Known(table, "age").Select((_, row) => row % 7.0)])]),
             ["bootstrap of a sum"] = ("", table => [Resampled(Known(table, "age")).Sum()]),
             ["rare random events"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
-            ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 5.0)]),
+            ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 7.0)]),
             ["bootstrap of a mean"] = ("not-a-sum", table => [Resampled(Known(table, "age")).Average()]),
-            ["degrees of freedom"] = ("not-a-sum", table => [Known(table, "age").Length - 1]),
+            ["degrees of freedom"] = ("not-a-sum", table => [table.Rows - 1]),
             ["maximum of few values"] = ("not-a-sum", table => [Known(table, "stage").Max()]),
             ["maximum of a flag"] = ("not-a-sum", table => [Known(table, "stage").Max(stage => stage > 0 ? 1 : 0)]),
             ["mean"] = ("not-a-sum", table => [Known(table, "age").Average()]),
@@ -76,6 +76,24 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
         double[] Cells(int rows) => [(ofRow * rows) + ofSite, 1e12 * rows];
     }
 
+    [Theory]
+    [InlineData(88, 0)]
+    [InlineData(88, double.NaN)]
+    [InlineData(140, double.NaN)]
+    public async Task Run_MeanOfASubgroupThatAPartLacks_IsRefusedButItsSumIsNot(double limit, double withoutRows)
+    {
+        const string OneColumn = """{"fields": [{"name": "age", "type": "number"}]}""";
+
+        Assert.Equal("not-a-sum", await CallAsync(Start(schema: OneColumn), run => [Older(run).DefaultIfEmpty(withoutRows).Average()]));
+        Assert.Empty(await CallAsync(Start(schema: OneColumn), run => [Older(run).Sum()]));
+
+        IEnumerable<double> Older(SampleRun run) => All(run.Table ?? _sample, "age").Where(age => age > limit);
+    }
+
+    [Fact]
+    public async Task Run_SumThatIsUndefinedForDrawnRows_IsNoSlip() =>
+        Assert.Empty(await CallAsync(Start(), run => [All(run.Table ?? _sample, "visits").Sum(Math.Log)]));
+
     [Fact]
     public async Task Run_ColumnThatTheCohortRequires_IsNeverMissing()
     {
@@ -101,7 +119,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             trials.Add(_trials);
         }
 
-        Assert.Equal([7, 14, 14], trials);
+        Assert.Equal([10, 20, 20], trials);
     }
 
     [Theory]

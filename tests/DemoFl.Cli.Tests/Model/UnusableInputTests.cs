@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Tables;
+using DemoFl.Trees;
 
 namespace DemoFl.Cli.Tests.Model;
 
@@ -42,6 +43,28 @@ public sealed class UnusableInputTests : FolderTests
         Assert.Equal(await PredictAsync(Network(), Table("1,A,other", 1)), await PredictAsync(Network(), Table("1,A,mayor", 1)));
 
     [Fact]
+    public async Task Predict_RareCategoryInALargeTable_TakesRareAs()
+    {
+        string[] expected = await PredictAsync(Network(), WithJob("other"));
+
+        Assert.Equal(expected, await PredictAsync(Network(), WithJob("mayor")));
+
+        string WithJob(string job) =>
+            Folder.Write("large.csv", File.ReadAllText(Table($"1,A,{job}")) + string.Concat(Enumerable.Repeat("2,B,clerk\n", 500)));
+    }
+
+    [Fact]
+    public void Answer_CallerThatTakesOnlyTheFirstRow_GetsNoWrongPrediction()
+    {
+        ITableModel trees = TreesFile.Read(Grove.Write(Folder));
+        using var rows = trees.OpenRows(Folder.Write("t.csv", "id,<dose>,ward\np,2,nowhere\nq,2,B\nr,3,nowhere\n"));
+
+        var refusal = Assert.Throws<InvalidDataException>(() => trees.Answer(rows).First());
+
+        Assert.Contains("'nowhere' in 2 rows", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task UnknownClassOfTheTarget_RefusesOnlyAnEvaluation()
     {
         string table = Folder.Write("t.csv", "dose,ward,job,sick\n1,A,clerk,no\n2,B,clerk,perhaps\n");
@@ -57,7 +80,7 @@ public sealed class UnusableInputTests : FolderTests
             "result-model.json",
             $$"""
             {"formulaModel": 1, "family": "gaussian", "formula": "dose ~ is.na(ward)", "variables": [{"name": "is.na(ward)"}],
-             "coefficients": [{"term": "Intercept", "value": 1}], "outcome": {"name": "dose"},
+             "coefficients": [{"term": "Intercept", "value": 1}, {"term": "is.na(ward)", "value": 1}], "outcome": {"name": "dose"},
              "schema": {{JsonSerializer.Serialize(Schema)}} }
             """
         );

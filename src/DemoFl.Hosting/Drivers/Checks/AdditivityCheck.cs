@@ -19,12 +19,28 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
     /// <summary>A random sum may look like a mean in a few repeats, but hardly in so many.</summary>
     private const int RandomRepeats = 12;
 
+    private const string Remedy =
+        "Return sums and counts instead of means or extremes, and pass centres, scales, bin edges and fill values as arguments. If one "
+        + "term for each site is meant, as in a stratified model, declare that with by_site in the function's mark, or BySite in C#.";
+
+    private Task<Trial?>? _withoutRows;
+
     /// <exception cref="SampleFailedException">An entry is no sum.</exception>
     /// <inheritdoc cref="Trials.RunAsync" path="/exception"/>
     public async Task RunAsync(SplitResults results)
     {
-        var names = results.Whole.Entries.Names.Where(name => !mark.IsBySite(name));
-        var unequal = await WithoutConstantsAsync(names.ToDictionary(name => name, UnequalCellsOf), results);
+        string[] names = [.. results.Whole.Entries.Names.Where(name => !mark.IsBySite(name))];
+        Dictionary<string, SplitCell[]> unequal = [];
+        foreach (string name in names)
+        {
+            SplitCell[] cells = [.. results.CellsOf(name).Where(cell => !cell.AddsUp || IsNormalised(cell))];
+            if (!AreSizesOfFolds(cells) && !await AreRoundedSharesAsync(name, cells, results))
+            {
+                unequal[name] = cells;
+            }
+        }
+
+        unequal = await WithoutConstantsAsync(unequal, results);
         string[] slips = await ConfirmAsync(unequal, results);
         if (slips is not [])
         {
@@ -32,19 +48,13 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
             throw RefusalOf(slips, cells, results.Split);
         }
 
-        SplitCell[] UnequalCellsOf(string name)
+        if (!results.Split.HasBlanks)
         {
-            SplitCell[] cells = [.. results.CellsOf(name).Where(cell => !cell.AddsUp || IsNormalised(cell))];
-            bool areRounded = results.Split.HasBlanks && Array.TrueForAll(cells, IsRoundedShare);
-            return areRounded || AreSizesOfFolds(cells) ? [] : cells;
+            await RequireValuesWithoutRowsAsync(names, results);
         }
     }
 
-    /// <summary>
-    /// A share of the complete rows, such as the size of a held-out part, is rounded at each site. A count that is always off by one, such
-    /// as n - 1, fails on the split without blanks.
-    /// </summary>
-    private static bool IsRoundedShare(SplitCell cell)
+    private static bool IsOffByOne(SplitCell cell)
     {
         bool isCount = double.IsInteger(cell.Whole) && cell.Whole > Math.Max(cell.First, cell.Second) + 1;
         return isCount && Math.Abs(cell.Whole - cell.First - cell.Second) == 1;
@@ -138,7 +148,51 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
         }
     }
 
-    /// <summary>The entries that other sites' names and seeds leave as they are, or else those with a cell that stays like a mean.</summary>
+    /// <summary>An entry's cells on a table without rows; null if the function fails there, or the entry has another layout.</summary>
+    private async Task<double[]?> WithoutRowsAsync(string name, SplitResults results)
+    {
+        _withoutRows ??= trials.RunAsync(results.Whole.Run with { Table = SampleSplit.Take(results.Split.Whole, []) });
+        var entry = (await _withoutRows)?.Entries[name];
+        return entry?.HasLayoutOf(results.Whole.Entries[name]!) == true ? entry.Cells : null;
+    }
+
+    /// <summary>Each site rounds a share of its rows, such as a held-out part's size. Unlike n - 1, a share is 0 without rows.</summary>
+    private async Task<bool> AreRoundedSharesAsync(string name, SplitCell[] cells, SplitResults results)
+    {
+        if (!Array.TrueForAll(cells, IsOffByOne))
+        {
+            return false;
+        }
+
+        double[]? empty = await WithoutRowsAsync(name, results);
+        return empty is null || Array.TrueForAll(cells, cell => empty[cell.Index] == 0);
+    }
+
+    /// <summary>The mean of a subgroup that the sample lacks cannot be compared, but unlike a sum it is undefined without rows.</summary>
+    private async Task RequireValuesWithoutRowsAsync(string[] names, SplitResults results)
+    {
+        List<string> undefined = [];
+        foreach (string name in names)
+        {
+            SplitCell[] cells = [.. results.AllCellsOf(name).Where(cell => !cell.IsFinite)];
+            double[]? empty = cells is [] ? null : await WithoutRowsAsync(name, results);
+            if (empty is not null && cells.Any(cell => !double.IsFinite(empty[cell.Index])))
+            {
+                undefined.Add(name);
+            }
+        }
+
+        if (undefined is not [])
+        {
+            string entries = ResultEntries.Describe(trials.Function, undefined);
+            throw Mistake.Refusal(
+                Mistake.NotASum,
+                $"The total of {entries} is not its value on the pooled rows: it is undefined without rows, where a sum is 0. {Remedy}"
+            );
+        }
+    }
+
+    /// <summary>The entries that other sites' names and seeds leave as they are, or else those that stay like a mean.</summary>
     private async Task<string[]> ConfirmAsync(Dictionary<string, SplitCell[]> unequal, SplitResults results)
     {
         string[] steady = [.. unequal.Keys.Where(name => unequal[name] is not [])];
@@ -169,7 +223,8 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
 
         return [.. means.Keys.Where(name => means[name].Count > 0)];
 
-        static HashSet<int> MeansAmong(IEnumerable<SplitCell> cells) => [.. cells.Where(cell => cell.IsLikeMean).Select(cell => cell.Index)];
+        static HashSet<int> MeansAmong(IEnumerable<SplitCell> cells) =>
+            [.. cells.Where(cell => cell.IsLikeMean).Select(cell => cell.Index)];
     }
 
     private SampleFailedException RefusalOf(string[] names, SplitCell[] cells, SampleSplit split)
@@ -200,9 +255,7 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
         return Mistake.Refusal(
             Mistake.NotASum,
             $"The total of {entries} is not its value on the pooled rows: {rows} give {example.Whole:G5}, but two parts of them give "
-                + $"{example.First:G5} and {example.Second:G5}. Return sums and counts instead of means or extremes, and pass centres, "
-                + "scales, bin edges and fill values as arguments. If one term for each site is meant, as in a stratified model, declare "
-                + $"that with by_site in the function's mark, or BySite in C#.{ifComplete}"
+                + $"{example.First:G5} and {example.Second:G5}. {Remedy}{ifComplete}"
         );
     }
 }

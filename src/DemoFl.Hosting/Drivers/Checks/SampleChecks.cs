@@ -34,7 +34,18 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
     /// <summary>The time that loading the code has taken, which each trial needs again.</summary>
     public TimeSpan LoadTime { get; init; }
 
+    /// <summary>Whether some entry of a function's result must be a sum over persons.</summary>
+    public static bool HasSums(MarkedFunction mark) => !mark.IsReleased && !mark.BySite.Contains(MarkedFunction.AllEntries);
+
     public bool HasRefused(string function) => _refusedFunctions.Contains(function);
+
+    /// <summary>Whether a call needs trials for its sums and seeds.</summary>
+    public bool IsDue(SampleRun call)
+    {
+        var passed = _passed.GetValueOrDefault(CallForm.DigestOf(call)) ?? [];
+        bool mayBeDue = passed.Count < CheckedCalls || HasRefused(call.Function);
+        return mayBeDue && !passed.Contains(CallForm.ExactDigestOf(call));
+    }
 
     /// <exception cref="SampleFailedException">The run has made a comparison that no row can meet.</exception>
     public static void RequirePossibleComparisons(string function, SampleResult result)
@@ -105,11 +116,7 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
             _stateless.Clear();
         }
 
-        string form = CallForm.DigestOf(trials.Fresh);
-        _passed.TryAdd(form, []);
-        var passed = _passed[form];
-        bool mayBeDue = passed.Count < CheckedCalls || HasRefused(function);
-        bool isDue = mayBeDue && !passed.Contains(CallForm.ExactDigestOf(trials.Fresh));
+        bool isDue = IsDue(trials.Fresh);
 
         // A result may depend on the workspace's files, which a site keeps and a trial lacks.
         bool hasHistory = HasFreshTrials && facts.FollowsOthers && !site.HasFiles;
@@ -133,7 +140,9 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
 
         if (isDue)
         {
-            passed.Add(CallForm.ExactDigestOf(trials.Fresh));
+            string form = CallForm.DigestOf(trials.Fresh);
+            _passed.TryAdd(form, []);
+            _passed[form].Add(CallForm.ExactDigestOf(trials.Fresh));
         }
 
         if (!isFirstCall)
@@ -156,7 +165,7 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
             return;
         }
 
-        bool hasNoSums = facts.Mark.IsReleased || facts.Mark.BySite.Contains(MarkedFunction.AllEntries);
+        bool hasNoSums = !HasSums(facts.Mark);
         if (hasNoSums && await SeedsNothingAsync(trials))
         {
             return;

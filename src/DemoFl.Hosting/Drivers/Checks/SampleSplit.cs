@@ -5,8 +5,9 @@ using DemoFl.Jobs;
 namespace DemoFl.Hosting.Drivers;
 
 /// <summary>
-/// Sample rows, divided by persons between two sites that differ in every column. Random halves would have nearly the same means and
-/// ranges, which hides a function that takes its centre or its bins from the rows. The seeds are fixed. Immutable.
+/// Sample rows, divided by persons between two sites. Parts that differ in every column show a function that takes its centre or its bins
+/// from the rows. Random parts show a mean or a maximum within a subgroup, which only one of the unlike parts has. The seeds are fixed.
+/// Immutable.
 /// </summary>
 internal sealed class SampleSplit
 {
@@ -28,7 +29,7 @@ internal sealed class SampleSplit
         First = Take(table, first);
         Second = Take(table, second);
         Whole = Take(table, [.. first, .. second]);
-        SinglePersons = [Take(table, persons[0]), Take(table, persons[inFirst]), Take(table, persons[^1])];
+        SinglePersons = [Take(table, persons[0][..1]), Take(table, persons[inFirst][..1]), Take(table, persons[^1][..1])];
     }
 
     public TableValue First { get; }
@@ -38,13 +39,13 @@ internal sealed class SampleSplit
     /// <summary>The rows of both parts.</summary>
     public TableValue Whole { get; }
 
-    /// <summary>Persons with low, usual and high values, each alone.</summary>
+    /// <summary>One row each of the first person, a middle one and the last.</summary>
     public TableValue[] SinglePersons { get; }
 
     /// <summary>Whether some of the sample's values have been made missing.</summary>
     public bool HasBlanks { get; private init; }
 
-    /// <summary>One split whose parts have unlike ranges, and one with missing values. There is none of a single person.</summary>
+    /// <summary>A split with unlike ranges, one with missing values, and a random one. There is none of a single person.</summary>
     public static SampleSplit[] Of(HandedTable sample, FunctionsRequest request)
     {
         var random = new Random(1);
@@ -54,7 +55,12 @@ internal sealed class SampleSplit
             return [];
         }
 
-        return [WithUnlikeRanges(sample, persons, random), WithBlanks(sample, persons, random, $"{request.Where} {request.Complete}")];
+        return
+        [
+            WithUnlikeRanges(sample, persons, random),
+            WithBlanks(sample, persons, random, $"{request.Where} {request.Complete}"),
+            new SampleSplit(sample.Value, persons, PersonsInFirst(persons)),
+        ];
     }
 
     private static SampleSplit WithUnlikeRanges(HandedTable sample, int[][] persons, Random random)

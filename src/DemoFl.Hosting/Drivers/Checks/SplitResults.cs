@@ -37,11 +37,11 @@ internal sealed record SplitResults(SampleSplit Split, Trial Whole, Trial First,
             .. Second.Entries.DifferingFrom(other.Second.Entries, ResultEntry.Tight),
         ];
 
-    /// <summary>
-    /// An entry's cells. One that is not finite is left out, and so is an entry whose layout depends on the rows, because either fails the
-    /// call at a site.
-    /// </summary>
-    public IEnumerable<SplitCell> CellsOf(string name)
+    /// <summary>An entry's cells that are finite on all three tables.</summary>
+    public IEnumerable<SplitCell> CellsOf(string name) => AllCellsOf(name).Where(cell => cell.IsFinite);
+
+    /// <summary>An entry's cells. There are none if its layout depends on the rows, because that fails the call at a site.</summary>
+    public IEnumerable<SplitCell> AllCellsOf(string name)
     {
         var whole = Whole.Entries[name];
         var first = First.Entries[name];
@@ -56,8 +56,7 @@ internal sealed record SplitResults(SampleSplit Split, Trial Whole, Trial First,
             return [];
         }
 
-        var cells = whole.Cells.Select((value, index) => new SplitCell(whole, index, first.Cells[index], second.Cells[index]));
-        return cells.Where(cell => cell.IsFinite);
+        return whole.Cells.Select((value, index) => new SplitCell(whole, index, first.Cells[index], second.Cells[index]));
     }
 }
 

@@ -61,7 +61,10 @@ public sealed class TableModel : ITableModel
 
     /// <inheritdoc/>
     /// <exception cref="InvalidDataException">A cell is unusable, or a value is missing and the model has no imputation rule.</exception>
-    public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default)
+    public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default) =>
+        UnusableCells.Guard(rows, AnswerAll(rows, cancellation));
+
+    private IEnumerable<TableAnswer> AnswerAll(SchemaRows rows, CancellationToken cancellation)
     {
         int width = Task.Inputs.All.Length;
         while (true)
@@ -75,11 +78,6 @@ public sealed class TableModel : ITableModel
                     (rows.Line, Task.Schema.Identifier is { } identifier ? rows.TextOf(identifier) : null, rows[Task.Schema.Target!.Value])
                 );
                 RequireValues(rows);
-            }
-
-            if (known.Count < BlockRows)
-            {
-                UnusableCells.RequireNoneInInputs(rows);
             }
 
             if (known.Count == 0)

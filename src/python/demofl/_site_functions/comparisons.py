@@ -65,9 +65,9 @@ class Comparisons:
             self._note(name, values[0])
 
     def _is_impossible(self, name: Any, dtype: Any, value: Any) -> bool:
-        """False for a column that the code has converted."""
+        """False for a column that the code has converted, and for the empty text, which a test for missing values often includes."""
         column = self._columns.get(name)
-        if column is None:
+        if column is None or (isinstance(value, str) and not value.strip()):
             return False
         if column.kind in (Kind.NUMBER, Kind.BOOLEAN):
             return dtype.kind in "biuf" and isinstance(value, str)

@@ -25,7 +25,8 @@ _SECONDS = {
     "years year yrs yr y": 31557600}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
 _FEW_ROWS = 10
-_LARGEST_RARE_SHARE = 0.9
+_LARGEST_SHARE_OF_ONE_RARE = 0.05
+_LARGEST_SHARE_OF_ALL_RARE = 0.9
 
 
 def read_column(table: Any, field: _Field) -> List[Any]:
@@ -106,8 +107,9 @@ def _require_rare(unknown: List[Any], rows: int, field: _Field) -> None:
     if not unknown:
         return
     commonest, count = collections.Counter(unknown).most_common(1)[0]
-    fill_column = len(unknown) >= _FEW_ROWS and len(unknown) > _LARGEST_RARE_SHARE * rows
-    if "rareAs" not in field or count >= _FEW_ROWS or fill_column:
+    is_frequent = count >= _FEW_ROWS and count > _LARGEST_SHARE_OF_ONE_RARE * rows
+    fill_column = len(unknown) >= _FEW_ROWS and len(unknown) > _LARGEST_SHARE_OF_ALL_RARE * rows
+    if "rareAs" not in field or is_frequent or fill_column:
         raise ValueError(f"{commonest!r} is not among the model's categories {_listed([own[0] for own in _spellings(field)])}")
 
 

@@ -42,6 +42,23 @@ def bootstrap(table, seed, is_own):
     return table[PULSE].fillna(0) @ random.poisson(1, (len(table), 400))
 
 @demofl.summed
+def racing(table):
+    return table.loc[table[PULSE] > 1000, PULSE].mean()
+
+@demofl.summed
+def stated(table):
+    return table[PULSE].max()
+
+@demofl.summed
+def only_at_sites(table):
+    assert len(table) < 50
+    return len(table)
+
+@demofl.summed
+def missing(table):
+    return [(table[name].isna() | (table[name] == "")).sum() for name in table]
+
+@demofl.summed
 def projected(table, seed):
     return table[PULSE].sum() * np.random.default_rng(seed).normal(size=3)
 '''
@@ -75,6 +92,16 @@ def test_a_mean_or_a_maximum_is_refused_at_every_call_and_its_parts_give_the_poo
     assert sites.summary(column=column, statistic="sum") == PULSES.sum()
 
 
+def test_the_mean_of_a_subgroup_that_the_sample_lacks_is_refused(sites):
+    assert refusal_of(sites, "racing") == "not-a-sum"
+
+
+def test_a_stated_result_is_checked_if_the_function_runs_on_the_sample(sites):
+    assert refusal_of(sites, "stated", returns=0.0) == "not-a-sum"
+    assert sites.call("only_at_sites", {}, returns=0) == len(PULSES)
+    assert sites.diagnostics[-1].code == "checks-incomplete"
+
+
 def test_a_declared_term_for_each_site_is_added(sites):
     assert sites.site_means() == pytest.approx(sum(table[PULSES.name].mean() for table in TABLES.values()), rel=1e-12)
 
@@ -86,6 +113,7 @@ def test_a_slow_function_is_checked_too(sites):
 def test_a_comparison_that_is_never_true_is_refused_unless_the_column_is_made_text(sites):
     assert [refusal_of(sites, "untreated", is_meant=False) for _ in range(3)] == ["never-equal"] * 3
     assert sites.untreated(is_meant=True) == sum((table["arm"] == "control").sum() for table in TABLES.values())
+    assert list(sites.missing()) == [0, 0]
 
 
 def test_one_seed_for_all_sites_is_refused_unless_its_draws_add_up(sites):

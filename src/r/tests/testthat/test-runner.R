@@ -122,6 +122,7 @@ test_that("on the sample, a comparison with a value that no row can have is foun
   }
   expect_null(reply_to("as.character(table$arm) == 'A'")$neverEqual)
   expect_null(reply_to("table$age == '50'")$neverEqual)
+  expect_null(reply_to("sapply(table, function(x) is.na(x) | x == '')")$neverEqual)
   for (what in c("table$died == 1", "table$arm == 'a'", "table$arm %in% c('a', 'c')", "ifelse(table$died, 'yes', 'no') == 'yes'")) {
     expect_identical(reply_to(what), list(result = setNames(list(1L), "")), label = what)
   }

@@ -19,6 +19,7 @@ writeLines(con = "method/sites.R", "
   ages <- summed(function(table) sum(table$age[table$died]))
   random <- summed(function(table) runif(1))
   means <- summed(function(table) list(own = mean(table$days), pooled = mean(table$age)), by_site = 'own')
+  oldest <- summed(function(table) mean(table$days[table$age > 1000]))
   draws <- summed(function(table, seed, is_own) {
     set.seed(if (is_own) site_seed(seed) else seed)
     sum(sample(table$age, replace = TRUE))
@@ -34,7 +35,7 @@ writeLines(con = "method/sites.R", "
     if (!exists('kept')) kept <<- table$age
     sum(kept * table$days)
   })
-  waits <- summed(function(table, file) {
+  waits <- summed(by_site = TRUE, function(table, file) {
     while (!file.exists(file)) Sys.sleep(0.05)
     1
   })
@@ -76,6 +77,7 @@ test_that("a basis that each site derives from its own rows is refused", {
 
 test_that("an entry that is no sum is refused, unless it is declared", {
   expect_identical(refusal_of(sites$means(), "of 'pooled' in the result of means"), "not-a-sum")
+  expect_identical(refusal_of(sites$oldest(), "undefined without rows"), "not-a-sum")
 })
 
 test_that("each site has its own repeatable draws, and one seed for all is refused", {

@@ -190,7 +190,7 @@ internal sealed partial class CheckedFormula
         _variables++;
         if (name.Any(letter => letter is '`' or '"' or '\\' || char.IsControl(letter)))
         {
-            throw new FormatException($"'{name}' cannot be quoted; give the column a plain name with the job key derive");
+            throw new FormatException($"'{name}' is not allowed there; give the column a plain name with the job key derive");
         }
 
         return _names.IsColumn(name) ? name : throw new FormatException(_names.WhyNoColumn(name));
@@ -202,7 +202,7 @@ internal sealed partial class CheckedFormula
         _variables++;
         if (!_names.IsPlain(name))
         {
-            throw new FormatException($"'{name}' is not plain, so put it in backticks, or for patsy in Q(\"...\"); {PlainNames.Rule}");
+            throw new FormatException($"'{name}' is not plain; put it in backticks, or for patsy in Q(\"...\"); {PlainNames.Rule}");
         }
 
         return _names.IsColumn(name) || !_names.HasSchema ? name : throw new FormatException($"'{name}' is no column of the table");
