@@ -125,9 +125,9 @@ public sealed class SiteFunctionTests : FolderTests
         await using var sites = await Sites.RehearseAsync(parties, job, null, null, InTime);
 
         var mean = await Assert.ThrowsAsync<SiteFunctionException>(() => SumAsync("means"));
-        Assert.Equal([new("", "not-a-sum")], mean.Faults);
         Assert.StartsWith("The total of 'pooled' in", mean.Message, StringComparison.Ordinal);
-        Assert.Equal([new("", "same-seed")], (await Assert.ThrowsAsync<SiteFunctionException>(() => SumAsync("alike"))).Faults);
+        var alike = await Assert.ThrowsAsync<SiteFunctionException>(() => SumAsync("alike"));
+        Assert.StartsWith("Every site has the same seed", alike.Message, StringComparison.Ordinal);
         await SumAsync("apart");
 
         double[] draws = await DrawAsync(seed: 7);

@@ -20,13 +20,13 @@ IDLE_SECONDS = 10
 APPTAINER = Path(__file__).resolve().parents[2] / "artifacts" / "apptainer" / "bin"
 PATH = f"{os.environ['PATH']}:/usr/sbin:{APPTAINER}"
 ATTEMPTS = '''
-@demofl.summed
+@demofl.summed(by_site=True)
 def reached(table, files, port):
     import os, socket
     with socket.socket() as client:
         return {"files": float(sum(map(os.path.exists, files.split(":")))), "listener": float(client.connect_ex(("127.0.0.1", port)) == 0)}
 
-@demofl.summed
+@demofl.summed(by_site=True)
 def surroundings(table, mounted):
     import glob, os
     def read(path):

@@ -54,7 +54,7 @@ internal static class ModelCodes
     public static readonly DiagnosticCode PredictionShifted = new(
         "prediction-shifted",
         Analyst,
-        "In R, `predict` lacks a term that stays at the sites: a Cox model's mean offset, or the intercept of a stratum.",
+        "In R, `predict` adds a Cox model's offset as it is, because the mean offset stays at the sites.",
         "Use only differences between rows."
     );
 

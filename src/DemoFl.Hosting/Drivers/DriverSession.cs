@@ -286,10 +286,9 @@ internal sealed class DriverSession : IAsyncDisposable
 
         request = _sample.Checked(request);
         int maxRows = request.MaxRows ?? mark?.MaxRows ?? DrivenKeys.ReleasedRowsIn(Job.Settings);
-        if (request.Returns is not null && _sample.HasRefused(function))
+        if (request.Returns is not null && !isReleased)
         {
-            // An example of the result spares the run on the sample, but does not undo a refusal.
-            await _sample.LayoutAsync(request, isReleased, maxRows, cancel);
+            await _sample.CheckStatedAsync(request, cancel);
         }
 
         return request.Returns switch

@@ -46,7 +46,12 @@ internal static class SeedCheck
         }
     }
 
-    private static async Task JudgeAsync(Trials trials, IEnumerable<SeededTrial> seeded, Func<string, bool> addsUp, Func<string, bool> isSum)
+    private static async Task JudgeAsync(
+        Trials trials,
+        IEnumerable<SeededTrial> seeded,
+        Func<string, bool> addsUp,
+        Func<string, bool> isSum
+    )
     {
         bool hasEffect = false;
         bool isOwn = false;

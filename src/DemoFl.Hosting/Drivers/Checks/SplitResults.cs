@@ -26,7 +26,13 @@ internal sealed record SplitResults(SampleSplit Split, Trial Whole, Trial First,
         return first is null || second is null ? null : new SplitResults(split, whole, first, second);
 
         SampleRun RunOn(TableValue rows, string site) =>
-            trials.Fresh with { Table = rows, Site = $"{site} {salt}", WatchesSeeds = true, Salt = salt };
+            trials.Fresh with
+            {
+                Table = rows,
+                Site = $"{site} {salt}",
+                WatchesSeeds = true,
+                Salt = salt,
+            };
     }
 
     /// <summary>The entries that differ from another run's on any of the three tables.</summary>

@@ -18,7 +18,7 @@ edges <- c(-Inf, 55, 65, Inf)
 newdata <- transform(pooled[c(1:20, 300:310), c("age", "arm", "stage", "days", "site")], age = replace(age, 3, NA))
 
 model_of_formula <- function(formula, ...) list(task = "regression", formula = formula, ...)
-study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, folder = "plan", progress = FALSE, questions = list(
+study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, independent_rows = TRUE, folder = "plan", progress = FALSE, questions = list(
   linear = model_of_formula(score ~ arm + splines::ns(age, knots = 60, Boundary.knots = c(40, 80)), weights = ~ copies),
   linear_small = model_of_formula(score ~ age, weights = ~ copies),
   logistic = model_of_formula(died ~ stage * cut(age, edges) + relevel(arm, ref = "drug")),
@@ -112,6 +112,7 @@ test_that("predictions equal R's, with NA for an incomplete row", {
   }
   expect_length(predict(fits$poisson, newdata[0, ]), 0)
   expect_error(predict(fits$poisson, newdata["age"]), "newdata.*arm", class = "demofl_error")
+  expect_error(predict(fits$poisson, transform(newdata, arm = "placebo")), "cannot use: 'arm' has 'placebo'", class = "demofl_error")
 })
 
 test_that("a prediction that would differ from R's is refused, or has a warning", {
