@@ -1,3 +1,4 @@
+using DemoFl.Market;
 using DemoFl.Marketplace.Members;
 
 namespace DemoFl.Marketplace.Tests;
