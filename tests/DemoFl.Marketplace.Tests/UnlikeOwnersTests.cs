@@ -60,6 +60,20 @@ public sealed class UnlikeOwnersTests : FolderTests
         Assert.Equal(expected, VerdictOn(offered, "weight"));
     }
 
+    [Theory]
+    [InlineData("warned", 120, 1, 800, 1, 350, 1)] // Each hospital's number of beds.
+    [InlineData("warned", 0, 0.1, 2, 2, 1, 1)] // An event that is rare at one hospital.
+    [InlineData("refused", 37, 1, 99, 1, 37, 1)] // Degrees Celsius and Fahrenheit.
+    [InlineData("refused", 4, 2, 4000, 2000, 4, 2)] // Kilograms and grams.
+    public void Integers_OfThreeOwners_AreJudged(string expected, double a, double ofA, double b, double ofB, double c, double ofC)
+    {
+        string schema = new TableSchema([new("count", FieldType.Integer), new("cost", FieldType.Number)]).ToJson();
+        SharedTable Table(int owner, Usual usual) =>
+            new("id", AccountOf(owner), "", "", schema, new Dictionary<string, Usual> { ["count"] = usual }, 50);
+        var offered = new OfferedColumns([Table(1, new(a, ofA)), Table(2, new(b, ofB)), Table(3, new(c, ofC))]);
+        Assert.Equal(expected, VerdictOn(offered, "count"));
+    }
+
     [Fact]
     public void Dataset_WithCategoriesThatTheRequestLacks_JoinsOnlyWithAnotherListingsSchema()
     {

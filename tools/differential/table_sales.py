@@ -45,7 +45,7 @@ def payment_faults(run, table):
     """The guide's rules of pay. `table` has no duplicated rows, which must not add to an owner's weight."""
     order = run.order
     faults = []
-    minimum = 0.15 * PRICE / len(table.sites)
+    minimum = 0.15 * PRICE / len(run.owners)
     trainers = sum(owner["trains"] for owner in run.owners)
     gain = max(0, 1 - (order["status"]["best"]["off"] / order["errors"][0]["off"]) ** 2)
     bonus = gain * (0.7 * PRICE - trainers * minimum)
@@ -110,6 +110,8 @@ def check(host, seed, folder):
         outcome.verdict = "refused" if is_due(refusal, held) else "faulty"
         outcome.lines += [str(refusal), *refusal.notices, *(f"site-{site}: {reason}" for site, reason in refusal.absent.items())]
     except Refusal as refusal:
+        if kind == "other units" and odd is not None and "evidently use different units" in str(refusal):
+            outcome.verdict = "refused"
         outcome.lines.append(f"refused: {refusal}")
     except Exception:
         outcome.lines.append(traceback.format_exc(limit=-3))

@@ -49,7 +49,8 @@ internal sealed class LedgerAudit(string folder)
             }
 
             string blocks = _unfinished is null ? $"{Last.Height} blocks" : $"{Last.Height} of {_unfinished.Blocks} blocks";
-            return Failure is null ? $"The run of {parties} is not finished: it has {blocks}" : $"The run of {parties} failed after {blocks}";
+            string outcome = Failure is null ? "is not finished: it has" : "failed after";
+            return $"The run of {parties} {outcome} {blocks}";
         }
     }
 

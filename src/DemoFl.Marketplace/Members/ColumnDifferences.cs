@@ -29,7 +29,7 @@ internal sealed class ColumnDifferences
     {
         foreach (var field in columns.Schema.Fields.ExceptBy(declared, field => field.Name))
         {
-            if (field.IsNumeric && Worst(OfScales(field.Name, [.. offered.ScalesOf(field, columns)])) is { } units)
+            if (field.IsNumeric && Worst(OfScales(field, [.. offered.ScalesOf(field, columns)])) is { } units)
             {
                 _ofUnits.Add(units);
             }
@@ -90,18 +90,22 @@ internal sealed class ColumnDifferences
         return texts is [] ? null : string.Join("; ", texts);
     }
 
-    private static IEnumerable<Difference> OfScales(string column, OwnerScale[] owners)
+    private static IEnumerable<Difference> OfScales(SchemaField field, OwnerScale[] owners)
     {
+        // A constant is listed with the scale 1. If no two owners have the same, it may describe the site, like its number of beds.
+        bool mayDescribeSites = owners.All(own => own.Usual.Spread == 1) && owners.DistinctBy(own => own.Usual).Count() == owners.Length;
         foreach (var (low, high) in owners.SelectMany(_ => owners, (one, other) => (one, other)))
         {
             double distance = (high.Usual.Centre - low.Usual.Centre) / (low.Usual.Spread + high.Usual.Spread);
             bool isWider = high.Usual.Spread > LargestScaleRatio * low.Usual.Spread;
 
-            // A unit multiplies the size of the values as well as their scale. A column of zeros has neither.
-            bool isMultiple = isWider && low.Usual != Usual.None && SizeOf(high.Usual) > LargestScaleRatio * SizeOf(low.Usual);
+            // A unit multiplies the size of the values as well as their scale. A count that is mostly zero shows neither.
+            bool isMostlyZero = low.Usual == Usual.None || (field.Type == FieldType.Integer && SizeOf(low.Usual) <= 1);
+            bool isMultiple = isWider && !isMostlyZero && SizeOf(high.Usual) > LargestScaleRatio * SizeOf(low.Usual);
+            bool isShifted = distance > EvidentDistance && !mayDescribeSites;
             if (isWider || distance > SuspectDistance)
             {
-                yield return new Difference(column, $"is {Shown(low)}, but {Shown(high)}", isMultiple || distance > EvidentDistance);
+                yield return new Difference(field.Name, $"is {Shown(low)}, but {Shown(high)}", isMultiple || isShifted);
             }
         }
 

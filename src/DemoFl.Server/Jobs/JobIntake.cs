@@ -94,9 +94,16 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         _parsed ??= desk.Read(request.Settings);
         TakeServerFiles(_parsed);
         var job = _parsed.Make(_scratch.Path);
-        if ((job.Description.Objection ?? ProjectRounds.ObjectionTo(job, Presence)) is { } flaw)
+        if (job.Description.Objection is { } flaw)
         {
             throw new JobRefusedException(flaw);
+        }
+
+        // A client repeats a submission whose answer was lost. Its job may have spent rounds since.
+        bool isQueued = request.Request.Length > 0 && store.All.Any(j => j.Request == request.Request && j.Author == caller.Name);
+        if (!isQueued && ProjectRounds.ObjectionTo(job, Presence) is { } shortage)
+        {
+            throw new JobRefusedException(shortage);
         }
 
         var entry = new JobEntry

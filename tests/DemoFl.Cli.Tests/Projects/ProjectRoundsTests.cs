@@ -12,12 +12,12 @@ public sealed class ProjectRoundsTests
     {
         await using var service = await ProjectService.StartAsync();
         await service.ApproveAsync("work=training", "max-rounds=30");
-        await RefusesAsync("needs 102 rounds, and the project trial has 30 left", [.. Trees, "rounds=50"]);
+        await RefusesAsync("needs 107 rounds, and the project trial has 30 left", [.. Trees, "rounds=50"]);
         await RefusesAsync("the project trial has 30 left", "model=linear", "solver=sgd", "rounds=30");
 
-        await service.StewardAsync("north", "--set", "max-rounds=12");
-        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] == 12);
-        await RefusesAsync("needs 22 rounds, and the project trial has 12 left at north", [.. Trees, "rounds=10"]);
+        await service.StewardAsync("north", "--set", "max-rounds=13");
+        await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] == 13);
+        await RefusesAsync("needs 27 rounds, and the project trial has 13 left at north", [.. Trees, "rounds=10"]);
         await service.AskAsync([.. Trees, "rounds=3"]);
 
         async Task RefusesAsync(string words, params string[] keys)
@@ -38,7 +38,7 @@ public sealed class ProjectRoundsTests
         await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] < 50_000);
 
         await JobCommand.Create().RunAsync(["stop", $"{first}", .. service.Connection]);
-        await service.FailureAsync(second, "The job needs 60,002 rounds");
+        await service.FailureAsync(second, "The job needs 60,007 rounds");
         Assert.Equal(0u, (await service.EndOfAsync(second)).RoundsCommitted);
     }
 
