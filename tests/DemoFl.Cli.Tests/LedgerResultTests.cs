@@ -169,6 +169,21 @@ public sealed class LedgerResultTests : FolderTests
     }
 
     [Fact]
+    public async Task Verify_DamagedMarkOfAnUnfinishedRun_FailsUntilItIsDeleted()
+    {
+        await RunAsync("rounds=2");
+        string mark = Folder["run", "unfinished.json"];
+        File.WriteAllText(mark, "{\"blocks\":");
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync("ledger", "verify", Folder["run"]);
+        Assert.Equal((ExitCode.Failed, $"{mark} is truncated or corrupt. Restore it, or delete it and resume the run.\n"), (exitCode, error));
+
+        File.Delete(mark);
+        await RunAsync("rounds=3", hasHeader: true, "--resume");
+        Assert.True((bool)(await VerifyAsync())["finished"]!);
+    }
+
+    [Fact]
     public async Task Resume_LedgerWithNoiseLacksABlock_IsRefusedUntilItIsRestored()
     {
         await RunAsync("rounds=2 epsilon-round=1");
@@ -177,7 +192,9 @@ public sealed class LedgerResultTests : FolderTests
         string[] resume = ["run", "--resume", "--folder", Folder["run"], .. settings.SelectMany(setting => new[] { "--set", setting })];
 
         var refused = await ConsoleRun.InvokeAsync(resume);
-        Assert.Contains("blocks 2 to 2 are missing, and new ones would spend their epsilon again", refused.Error, StringComparison.Ordinal);
+        string reason = "blocks 2 to 2 are missing, and new ones would spend their epsilon again. Restore the blocks from a copy.";
+        Assert.Equal(2, refused.ExitCode);
+        Assert.EndsWith($"{Folder["run"]}: {reason}\n", refused.Error, StringComparison.Ordinal);
 
         File.Move(Folder["copy"], Folder["run", "ledger", "00000002.block"]);
         Assert.Equal(ExitCode.Success, (await ConsoleRun.InvokeAsync(resume)).ExitCode);

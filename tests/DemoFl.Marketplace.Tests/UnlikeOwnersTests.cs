@@ -93,7 +93,7 @@ public sealed class UnlikeOwnersTests : FolderTests
     public async Task Order_WithAnOwnerInGrams_IsRefusedUnlessDeclaredAndNeverPaidFor()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);
-        Task ListAsync(string name, double unit) => market.ListAsync(name, "weight,cost", i => $"{unit * (50.5 + i)},{i}.5");
+        Task ListAsync(string name, double unit) => market.ListAsync(name, "weight,cost", i => $"{unit * (0.5 + i)},{i}.5");
         await ListAsync("a", 1000);
         await ListAsync("b", 1000);
         await ListAsync("c", 1000);
