@@ -74,9 +74,11 @@ def training(sites: RuntimeSites) -> None:
 
     # The next allocation needs the state of the first two rounds.
     wait_for(lambda: list(Path("bubblewrap").glob("job-code/*/jobs/*/*/state/rounds/3")), "the last round")
-    output("scancel", *sites.allocations())
+    ended = sites.end_allocation_by_time()
+    wait_for(lambda: ended not in sites.allocations(), "the time limit")
     hold.unlink()
     np.testing.assert_allclose(finish(job).model["w"], expected, rtol=1e-6)
+    assert "the time limit of its cluster ended the round" in str(list(job.events(JOB_SECONDS)))
     for name in sites.names:
         assert len(list(Path(name).glob("job-code/*/jobs/*/*/state/rounds/*"))) == 3, f"{name} lacks its trainer's state"
     wait_for(lambda: not sites.leftovers(), "the end of the code")
@@ -140,10 +142,10 @@ def queue(sites: RuntimeSites) -> None:
 
     deadline = f"{IDLE_SECONDS}s"
     deadlines = {"call_deadline": deadline, "party_deadline": deadline, "gather_deadline": f"{GATHER_SECONDS}s"}
-    with sites.open_approved(max_calls=2, **deadlines) as job, ThreadPoolExecutor() as pool:
+    with sites.open_approved(max_calls=3, **deadlines) as job, ThreadPoolExecutor() as pool:
         # The gather-deadline counts only until the first call is answered.
-        # Slurm queues a job for a partition that is down, and refuses one for a drained partition.
-        for exponent, seconds, state in ((1, GATHER_SECONDS, "DOWN"), (2, 1.5 * IDLE_SECONDS, "DRAIN")):
+        # Slurm queues a job for a partition that is down, and refuses one for a drained or inactive partition.
+        for exponent, seconds, state in ((1, GATHER_SECONDS, "DOWN"), (2, 1.5 * IDLE_SECONDS, "DRAIN"), (3, 0, "INACTIVE")):
             wait_for(lambda: not sites.allocations(), "the idle job to give its allocation back")
             output("scontrol", "update", "PartitionName=study", f"State={state}")
             try:
@@ -182,8 +184,7 @@ def time_limit(sites: RuntimeSites) -> None:
         total = pool.submit(job.call, "newton", arguments, returns=NEWTON)
         for allocation in (1, 2):
             wait_for(lambda: sites.starts(100, "slurm") == allocation, "the call to begin")
-            running = output("squeue", "--noheader", "--states=RUNNING", "--format=%i").strip()
-            output("scontrol", "update", f"JobId={running}", "EndTime=now+2")
+            sites.end_allocation_by_time()
         failure = str(total.exception(JOB_SECONDS))
         assert "time limit of the site's cluster" in failure and sites.starts(100, "slurm") == 2, failure
         sites.hold(100, "slurm").unlink()
@@ -192,16 +193,17 @@ def time_limit(sites: RuntimeSites) -> None:
 
 
 def groups(sites: RuntimeSites) -> None:
-    """Without capabilities, root's container reads another user's folder only through a group."""
+    """Without capabilities, root's container reads another user's folder only through a group. Here that is a part of the data."""
     group = 54321
-    folder = Path("of-group").absolute()
-    folder.mkdir(0o750)
+    data = Path("scans").absolute()
+    folder = data / "patient-7"
+    folder.mkdir(0o750, parents=True)
     os.chown(folder, group, group)
     for name in ["podman", "apptainer"]:
         config = json.loads(Path(f"{name}.yaml").read_text())
-        config["runtimes"]["study"]["folders"] = [str(folder)]
+        config["data"] = f"code:{data}"
         Path("group.yaml").write_text(json.dumps(config))
-        for members, words in (([], f"cannot read {folder}"), ([group], "runs a function in")):
+        for members, words in (([], f"cannot read all of {data};"), ([group], "runs a function in")):
             checked = subprocess.run([*command(), "doctor", "--config=group.yaml"], capture_output=True, text=True, extra_groups=members)
             assert words in " ".join(checked.stdout.split()), checked.stdout + checked.stderr
 

@@ -122,6 +122,12 @@ class RuntimeSites(Hospitals):
     def allocations(self) -> list[str]:
         return output("squeue", "--noheader", "--format=%i").split()
 
+    def end_allocation_by_time(self) -> str:
+        """Returns the number of the running allocation, which Slurm ends at its next check of time limits."""
+        running = output("squeue", "--noheader", "--states=RUNNING", "--format=%i").strip()
+        output("scontrol", "update", f"JobId={running}", "EndTime=now+2")
+        return running
+
     def leftovers(self) -> list[str]:
         """The containers, the allocations and their folders, and the processes that have the mounts of these sites' code."""
         found = [*self.containers(), *self.allocations(), *map(str, self.folder.glob("shared/*/*"))]

@@ -11,6 +11,7 @@ namespace DemoFl.JobCode;
 internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 {
     private const string Failed = "the job's code failed there; its owner has the details";
+    private const string OutOfTime = "the time limit of its cluster ended the round; if that repeats, ask its owner to raise slurm.time";
     private const string MessagesName = "messages.txt";
     private const int MaxMessages = 200;
 
@@ -18,6 +19,9 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
 
     /// <summary>The wait for the last output of a process, and between two notes of the newest model.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The wait for the end of an allocation, which Slurm explains only some time after it has ended the code.</summary>
+    private static readonly TimeSpan SlurmPause = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private readonly CodeSite _site;
@@ -157,7 +161,12 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         if (_process is { } process)
         {
             // The traceback comes through a pipe, and may be later than the call's end.
-            await Task.WhenAny(process.Exit, Task.Delay(Pause));
+            await Task.WhenAny(process.Exit, Task.Delay(_site.Scheduler is SlurmSettings ? SlurmPause : Pause));
+            if (_site.IsOutOfTime)
+            {
+                throw new NoAnswerException(OutOfTime) { Cause = Protocol.DeclineCause.TrainerFailed };
+            }
+
             Report(process);
         }
 

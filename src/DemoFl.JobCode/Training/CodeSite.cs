@@ -65,6 +65,9 @@ internal sealed class CodeSite(CodeSettings settings, string data, string folder
     /// <inheritdoc cref="ICodeRuntime.IsQueued"/>
     public bool IsQueued => _runtime is { IsQueued: true };
 
+    /// <inheritdoc cref="ICodeRuntime.IsOutOfTime"/>
+    public bool IsOutOfTime => _runtime is { IsOutOfTime: true };
+
     private string Exchange => Path.Combine(_private, "out");
 
     /// <summary>Whether the sandbox keeps this machine's GPUs from the code.</summary>

@@ -1,5 +1,6 @@
 using DemoFl.Cli.Tests.Projects;
 using DemoFl.Hosting.Nodes;
+using DemoFl.JobCode;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
@@ -88,7 +89,7 @@ public sealed class DecisionRecordTests : FolderTests
     }
 
     [Fact]
-    public async Task Narrow_WithoutRoomForItsRecord_KeepsTheScope()
+    public async Task Steward_WithoutRoomForARecord_KeepsTheScopeAndTheWorkspace()
     {
         await using var service = await ProjectService.StartAsync();
         await service.ApproveAsync();
@@ -100,7 +101,11 @@ public sealed class DecisionRecordTests : FolderTests
 
         Assert.Throws<IOException>(() => project.Narrow(["max-questions=1"]));
         Assert.Throws<IOException>(project.End);
+        var workspace = new WorkspaceFolder(service.Folder["south"], project.Project.Request.Id, "south");
+        workspace.Begin();
+        Assert.Throws<IOException>(project.EmptyWorkspace);
 
+        Assert.True(Directory.Exists(workspace.Files));
         Assert.True(Assert.Single(service.RequestsAt("south")).Request is { State: RequestState.Approved, Narrowed: null });
     }
 

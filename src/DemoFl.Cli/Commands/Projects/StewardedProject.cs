@@ -46,25 +46,26 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
         }
 
         var decision = Decision("narrowed", ProjectWords.Changes(Project.Terms, Project.Scope, scope));
-        if (!DecisionLog.Make(Shown.StateFolder, decision, () => Project.Approvals.Narrow(Project.Request, scope)))
-        {
-            throw Gone();
-        }
-
         if (Project.Terms.Scope.HasWorkspace && Project.Scope.Columns.Except(scope.Columns).Any())
         {
-            EmptyWorkspace();
+            EmptyWorkspaceAfter(Apply);
+        }
+        else
+        {
+            Apply();
+        }
+
+        void Apply()
+        {
+            if (!DecisionLog.Make(Shown.StateFolder, decision, () => Project.Approvals.Narrow(Project.Request, scope)))
+            {
+                throw Gone();
+            }
         }
     }
 
     /// <summary>Deletes the project's files and kept columns, which ends the jobs that use them.</summary>
-    public void EmptyWorkspace()
-    {
-        OwnedWorkspace.Empty(Shown.StateFolder, Project.Request.Id);
-
-        // The record comes second here, because this is how an owner frees a full disk.
-        DecisionLog.Post(Shown.StateFolder, Decision("emptied", "its workspace"));
-    }
+    public void EmptyWorkspace() => EmptyWorkspaceAfter(() => { });
 
     /// <summary>Null if the project stores nothing at the sites.</summary>
     public OwnedWorkspace? ReadWorkspace() =>
@@ -74,6 +75,19 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     public void End() => _ = Shown.Deny(OwnedProject.EndNote) ?? throw Gone();
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");
+
+    /// <summary>The record of the deletion precedes the change that requires it, so that a full disk cannot separate the two.</summary>
+    private void EmptyWorkspaceAfter(Action change)
+    {
+        DecisionLog.Make(Shown.StateFolder, Decision("emptied", "its workspace"), Apply);
+
+        bool Apply()
+        {
+            change();
+            OwnedWorkspace.Empty(Shown.StateFolder, Project.Request.Id);
+            return true;
+        }
+    }
 
     private OwnerDecision Decision(string action, string subject)
     {

@@ -46,21 +46,22 @@ internal sealed class SlurmAgent(RemoteLaunch launch, string own) : IAgentPlace
     /// <exception cref="CodeException">The driver lacks a granted GPU.</exception>
     public static string[] GrantedGpus(string numbers, string[] inBusOrder, Predicate<string> canOpen)
     {
-        if (numbers is "")
+        string[] granted = numbers.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        if (granted is [])
         {
             return [];
         }
 
         string[] usable = Array.FindAll(inBusOrder, canOpen);
-        if (usable.Length > 0 && usable.Length < inBusOrder.Length)
+        if (usable.Length > 0 && usable.Length <= granted.Length)
         {
             return usable;
         }
 
-        return Array.ConvertAll(numbers.Split(','), DeviceOf);
+        return Array.ConvertAll(granted, DeviceOf);
 
         string DeviceOf(string number) =>
-            int.TryParse(number, CultureInfo.InvariantCulture, out int index) && usable.ElementAtOrDefault(index) is { } device
+            int.TryParse(number, CultureInfo.InvariantCulture, out int index) && inBusOrder.ElementAtOrDefault(index) is { } device
                 ? device
                 : throw new CodeException(RemoteRuntime.Told, $"Slurm grants GPU {number}, which NVIDIA's driver lacks; check slurm.gres");
     }

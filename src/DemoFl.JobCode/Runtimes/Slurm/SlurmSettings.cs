@@ -89,7 +89,7 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
 
         // An asterisk marks the default partition.
         string[] own = Array.FindAll(lines, line => Partition is not null || line.Contains('*', StringComparison.Ordinal));
-        return own is not [] && own.All(line => line.Split(' ') is [_, "drain" or "inact"]);
+        return own is not [] && own.All(line => line.Split(' ') is [_, "drain" or "inact" or "inactive"]);
     }
 
     /// <summary>Whether Slurm has ended an allocation for its time limit. It remembers that for some minutes.</summary>

@@ -77,14 +77,17 @@ public sealed class ImageTests : RuntimeFolderTests
         Assert.Contains("lists no GPU /dev/nvidia3", refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>In the second case, Slurm's list has only that GPU.</summary>
+    /// <summary>In the second case, Slurm's list has only that GPU. In the third, another GPU is out of order.</summary>
     [Theory]
     [InlineData("0,2", "", "/dev/nvidia2 /dev/nvidia1")]
     [InlineData("0", "/dev/nvidia0", "/dev/nvidia0")]
+    [InlineData("2", "/dev/nvidia0 /dev/nvidia1", "/dev/nvidia1")]
     [InlineData("", "", "")]
-    public void GrantedGpus_WhoseDevicesHaveOtherNumbers_AreThoseOfSlurm(string numbers, string confinedTo, string devices)
+    public void GrantedGpus_WhoseDevicesHaveOtherNumbers_AreThoseOfSlurm(string numbers, string usable, string devices)
     {
-        string[] granted = SlurmAgent.GrantedGpus(numbers, NvidiaGpu.InBusOrder(WriteProc()), gpu => confinedTo is "" || gpu == confinedTo);
+        string[] gpus = NvidiaGpu.InBusOrder(WriteProc());
+
+        string[] granted = SlurmAgent.GrantedGpus(numbers, gpus, gpu => usable is "" || usable.Split(' ').Contains(gpu));
 
         Assert.Equal(devices, string.Join(' ', granted));
     }
