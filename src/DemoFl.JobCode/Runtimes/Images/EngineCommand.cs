@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 
 namespace DemoFl.JobCode;
 
@@ -79,7 +80,7 @@ internal sealed class EngineCommand(CodeSettings settings)
     /// <inheritdoc cref="Bind" path="/exception"/>
     public static IEnumerable<string> ReadOnlyBinds(string source, string target)
     {
-        var below = Environment.GetLogicalDrives().Where(mount => HiddenPaths.IsInside(mount, source) && Path.Exists(mount));
+        var below = MountPoints().Where(mount => HiddenPaths.IsInside(mount, source) && Path.Exists(mount));
         return below.Prepend(source).Distinct().Order(StringComparer.Ordinal).Select(path => Bind(path, target + path[source.Length..]));
     }
 
@@ -131,6 +132,16 @@ internal sealed class EngineCommand(CodeSettings settings)
         var list = Command(["ps", "--all", "--quiet", $"--filter=label={LabelName}={settings.Label}"]);
         string[] lines = await CodeProcess.OutputOfAsync(list, Patience);
         await Task.WhenAll(lines.Where(line => line.All(char.IsAsciiHexDigit)).Select(RemoveAsync));
+    }
+
+    /// <summary>The fifth field of each line, in which the kernel writes four characters in octal; see proc_pid_mountinfo(5).</summary>
+    private static IEnumerable<string> MountPoints()
+    {
+        foreach (string line in File.ReadLines("/proc/self/mountinfo"))
+        {
+            var path = new StringBuilder(line.Split(' ')[4]);
+            yield return path.Replace(@"\040", " ").Replace(@"\011", "\t").Replace(@"\012", "\n").Replace(@"\134", @"\").ToString();
+        }
     }
 
     private static string TemporaryFolder(string path, long bytes) => $"--tmpfs={path}:rw,exec,mode=1777,size={bytes}";
