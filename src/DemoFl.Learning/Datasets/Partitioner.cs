@@ -41,18 +41,23 @@ public static class Partitioner
         };
     }
 
-    /// <summary>
-    /// The shares of <see cref="Split"/>, each in the order in which the seed shuffles all examples, for a user who divides one by position.
-    /// </summary>
+    /// <summary>The shares of <see cref="Split"/>, each in a random order, for a user who divides one by position.</summary>
     internal static int[][] SplitShuffled(Dataset data, string scheme, int parties, ulong seed)
     {
-        int[] positions = new int[data.Count];
-        foreach (var (position, example) in Shuffled(data, new SeededRandom(seed)).Index())
+        int[][] shares = Split(data, scheme, parties, seed);
+        if (scheme.StartsWith("iid", StringComparison.Ordinal))
         {
-            positions[example] = position;
+            return shares;
         }
 
-        return Array.ConvertAll(Split(data, scheme, parties, seed), share => share.OrderBy(example => positions[example]).ToArray());
+        // The order in which the examples were dealt would not do, because a share has one stretch of it for each class.
+        var mixer = new SeededRandom(~seed);
+        foreach (int[] share in shares)
+        {
+            mixer.Shuffle(share);
+        }
+
+        return shares;
     }
 
     private static int[][] Iid(Dataset data, int parties, ulong seed)

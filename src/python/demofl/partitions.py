@@ -49,9 +49,10 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
     else:
         classes = _classes(_labels_of(dataset, labels), order)
         shares = {"shards": _shards, "dirichlet": _dirichlet, "dirichlet-equal": _equal}[kind](classes, parties, argument, random)
-    # The schemes deal the examples class by class, and a party may hold out the end of its part.
-    position_of = {row: position for position, row in enumerate(order)}
-    return [_take(dataset, sorted(rows, key=position_of.__getitem__)) for rows in shares]
+        # These schemes deal the examples class by class, and a party may hold out the end of its part.
+        mixer = SeededRandom(seed ^ ((1 << 64) - 1))
+        shares = [[rows[position] for position in mixer.permutation(len(rows))] for rows in shares]
+    return [_take(dataset, rows) for rows in shares]
 
 
 def _parse(scheme: str) -> Tuple[str, float]:

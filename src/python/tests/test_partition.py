@@ -19,6 +19,14 @@ def test_every_example_is_in_one_part_and_no_part_is_empty(scheme):
     assert len(parts) == 7 and all(parts) and sorted(sum(parts, [])) == list(range(60))
 
 
+@pytest.mark.parametrize("scheme", ["iid", "shards:4", "dirichlet:100", "dirichlet-equal:100"])
+def test_the_end_of_a_part_has_its_mix_of_classes(scheme):
+    labels = np.arange(4000) // 800
+    for rows in demofl.partition(range(4000), 4, scheme, labels=labels):
+        whole, end = (np.bincount(labels[some], minlength=5) / len(some) for some in (rows, rows[-200:]))
+        assert end == pytest.approx(whole, abs=0.15)
+
+
 def test_arrays_and_lists_find_their_labels():
     assert [rows.tolist() for rows, _ in split((np.arange(60), LABELS))] == INDICES
     assert [[row for row, _ in part] for part in split(list(enumerate("abcd" * 15)))] == INDICES
