@@ -23,11 +23,11 @@ public sealed class SeparateEvaluationTests
     [InlineData("lr=0.1", 5, 1, 5)]
     public async Task Run_DecidesByFigures_EvaluatesEachModel(string settings, int rounds, int evaluations, int best)
     {
-        var report = await RunAsync(settings, new Site());
+        var (report, bestWeight) = await RunAsync(settings, new Site());
 
         Assert.Equal((rounds, evaluations), (report.Rounds.Count, report.Evaluations.Count));
         Assert.All(report.Evaluations, row => Assert.Equal(Math.Abs(row.TrainingRounds - 2), row.Loss!.Value, 1e-4));
-        Assert.Equal(best, Safetensors.Read(report.Best!).Values[0], 1e-4);
+        Assert.Equal(best, bestWeight, 1e-4);
         Assert.Empty(report.Warnings);
     }
 
@@ -36,10 +36,10 @@ public sealed class SeparateEvaluationTests
     [InlineData("metrics=mae best-by=mae", 5)]
     public async Task Run_TrainingValidatesTooLateOrTooLittle_EvaluatesEachModel(string settings, int rounds)
     {
-        var report = await RunAsync(settings, new Site { ValidatesInTraining = true });
+        var (report, bestWeight) = await RunAsync(settings, new Site { ValidatesInTraining = true });
 
         Assert.Equal(rounds, report.Rounds.Count);
-        Assert.Equal(2, Safetensors.Read(report.Best!).Values[0], 1e-4);
+        Assert.Equal(2, bestWeight, 1e-4);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class SeparateEvaluationTests
     [InlineData("metrics=drift,mae,typo", "typo")]
     public async Task Run_OnlyTrainingReportsAMetric_HasEachWhereItIsMeasured(string settings, params string[] warned)
     {
-        var report = await RunAsync(settings, new Site());
+        var (report, _) = await RunAsync(settings, new Site());
 
         var final = Assert.Single(report.Evaluations);
         Assert.Equal((3, 3), (final.Loss!.Value, final.Metrics!["mae"]));
@@ -73,10 +73,10 @@ public sealed class SeparateEvaluationTests
     [Fact]
     public async Task Run_GroupMedian_SaysThatNobodyEvaluates()
     {
-        var report = await RunAsync("rule=group-median:3 parties=9 rounds=2", new Site(), parties: 9);
+        var (report, _) = await RunAsync("rule=group-median:3 parties=9 rounds=2", new Site(), parties: 9);
 
         Assert.Equal(["evaluation-skipped"], report.Diagnostics.Where(found => found.IsWarning).Select(found => found.Code));
-        Assert.Equal(2, Safetensors.Read(report.Checkpoint!).Values[0], 1e-4);
+        Assert.Empty(report.Evaluations);
     }
 
     [Fact]
@@ -88,15 +88,16 @@ public sealed class SeparateEvaluationTests
         await federation.FinishAsync(succeeded: false);
 
         var report = RunReport.Read(federation.RunFile(RunReport.FileName))!;
-        Assert.Contains("Leave best-by out", report.Reason, StringComparison.Ordinal);
+        Assert.Contains("Leave best-by and patience out", report.Reason, StringComparison.Ordinal);
     }
 
-    private static async Task<RunReport> RunAsync(string settings, Site site, int parties = 3)
+    private static async Task<(RunReport Report, double BestWeight)> RunAsync(string settings, Site site, int parties = 3)
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, ["rounds=5", .. settings.Split(' ')]));
         federation.JoinAll(Enumerable.Repeat(site, parties));
         await federation.CompleteAsync();
-        return RunReport.Read(federation.RunFile(RunReport.FileName))!;
+        var report = RunReport.Read(federation.RunFile(RunReport.FileName))!;
+        return (report, report.Best is { } best ? Safetensors.Read(best).Values[0] : double.NaN);
     }
 
     /// <summary>Adds 1 to the first weight in every round. The model of round 2 validates best, and training always looks perfect.</summary>

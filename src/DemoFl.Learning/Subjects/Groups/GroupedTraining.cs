@@ -32,9 +32,11 @@ public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rul
         var next = training.Next(current.Training);
         if (AfterSkippedEvaluation(next) is { } skipped)
         {
-            if (rules.Options is { ComparesModels: true })
+            // A model before the final one is evaluated only for a comparison.
+            if (skipped is not NextStep.End)
             {
-                return new NextStep.End(false, $"{NoEvaluation}. Leave best-by out, and compare the checkpoints with the task evaluate");
+                const string Remedy = "Leave best-by and patience out, and compare the checkpoints with the task evaluate";
+                return new NextStep.End(false, $"{NoEvaluation}. {Remedy}");
             }
 
             next = skipped;

@@ -79,9 +79,9 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
             return (metrics, history with { Measured = measured with { IsValidation = false } });
         }
 
-        // A metric that the first evaluation round has not ranked is one that only training reports.
-        bool isPastEvaluation = rules.Options is { RanksByNamedMetric: true } options && index > Math.Max(1, options.EvaluateEvery);
-        bool awaitsValidation = history is { CanValidate: true, ValidatesInTraining: false } && !isPastEvaluation;
+        // Only training may report a named metric. Its figures count once they cannot use up the patience before the first evaluation.
+        bool mayStandIn = rules.Options is { RanksByNamedMetric: true } options && index >= options.EvaluateEvery;
+        bool awaitsValidation = history is { CanValidate: true, ValidatesInTraining: false } && !mayStandIn;
         int ranked = isOfReceived ? index - 1 : index;
         return (metrics, awaitsValidation ? history : Ranked(history, measured, ranked, spec, contributors.Sum, totals));
     }

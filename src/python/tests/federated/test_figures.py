@@ -19,16 +19,25 @@ def party(examples, percent, fraction):
 
 
 def test_accuracy_is_the_weighted_mean_in_the_parties_unit(tmp_path, capsys):
-    parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 0.9, 0.011), party(0, 0.0, 0.0)]
+    parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 1.9, 0.011), party(0, 0.0, 0.0)]
 
     result = demofl.run(parties, start={"w": np.ones(1)}, rounds=2, folder=tmp_path / "run", verbose=True)
 
     history = result.history.set_index("round")
     printed = capsys.readouterr().out
-    assert history["val_accuracy"][2] == pytest.approx((50 * 90.5 + 25 * 84 + 7 * 0.9) / 82, abs=1e-9)
+    assert history["val_accuracy"][2] == pytest.approx((50 * 90.5 + 25 * 84 + 7 * 1.9) / 82, abs=1e-9)
     assert history["train_accuracy"][0] == pytest.approx(0.59 / 4, abs=1e-9)
     assert history["train_loss"].dropna().to_dict() == {0: 1, 1: 2}
-    assert "3 parties evaluated" in printed and "validation accuracy 80.87 %" in printed and "before this round" in printed
+    assert "3 parties evaluated" in printed and "validation accuracy 80.95 %" in printed and "before this round" in printed
+
+
+def test_a_round_whose_accuracies_may_be_in_different_units_has_none(tmp_path):
+    parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 0.9, 0.011)]
+
+    with pytest.warns(demofl.RunWarning, match="has no accuracy, because 2 parties report it in percent"):
+        result = demofl.run(parties, start={"w": np.ones(1)}, rounds=1, folder=tmp_path / "run", progress=False)
+
+    assert "val_accuracy" not in result.history and "val_loss" in result.history
 
 
 def test_an_estimator_trains_at_its_own_rate_and_batch_by_default(tmp_path):
