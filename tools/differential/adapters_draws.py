@@ -23,7 +23,7 @@ RANKED = ["ddp", "fsdp2", "lightning-ddp"]
 FACTORS = {
     "site": ["pytorch", "lightning", "script", *RANKED], "launcher": ["none", "torchrun", "agents", "accelerate"],
     "callback": ["none", "early-stopping", "averaging"], "wrapper": ["none", "data-parallel", "compiled"], "precision": ["float32", "bf16"],
-    "tensors": ["all", "frozen", "local"], "count": ["site", "rank"], "classes": ["same", "renamed"], "writer": [0, 1],
+    "tensors": ["all", "frozen", "local"], "count": ["site", "rank"], "classes": ["same"], "writer": [0, 1],
 }
 USUAL = {name: values[0] for name, values in FACTORS.items()}
 MEANINGLESS = [
@@ -37,7 +37,7 @@ MEANINGLESS = [
 
 
 def draws(seed):
-    """A refusal hides a draw's other pairs, so shifted classes have draws of their own."""
+    """A refusal hides a draw's other pairs, so other classes have draws of their own."""
     missing = [name for name in ("lightning", "accelerate") if importlib.util.find_spec(name) is None]
     missing += ["lightning-ddp"] if "lightning" in missing else []
     missing += [] if hasattr(torch, "compile") else ["compiled"]
@@ -47,7 +47,8 @@ def draws(seed):
     factors = {name: [value for value in values if value not in missing] for name, values in FACTORS.items()}
     sites = [site for site in ("pytorch", "lightning", "script", "ddp") if site not in missing]
     shifted = {**USUAL, "classes": "shifted"}
-    own = [{**shifted, "site": site, "launcher": "torchrun" if site in RANKED else "none", "writer": 1} for site in sites] + [shifted]
+    own = [{**shifted, "site": site, "launcher": "torchrun" if site in RANKED else "none", "writer": 1} for site in sites]
+    own += [shifted, {**USUAL, "classes": "renamed"}]
     return [{**draw, "seed": 1000 * seed + number} for number, draw in enumerate(covering(factors, _is_meaningful, seed) + own)]
 
 
@@ -59,14 +60,13 @@ def check(draw):
     try:
         result = federated(draw)
     except demofl.Error as error:
-        assert draw["classes"] == "shifted" and "the classes differ" in str(error), f"the run ends: {error}"
+        assert draw["classes"] != "same" and "the classes differ" in str(error), f"the run ends: {error}"
         return "refused"
-    # The start file of a site that lacks a class has only a hash of its names, which gives a warning.
-    assert draw["classes"] != "shifted" or draw["writer"] == 0, "a site numbers its classes differently, and trains"
+    assert draw["classes"] == "same", "a site has other classes, and trains"
     compare(draw, result)
     codes = [found.code for found in result.diagnostics if found.severity == "warning" and not found.ignored]
-    assert codes == (["classes-differ"] if draw["classes"] != "same" else []), f"the run warns: {result.warnings}"
-    return "warned" if codes else "equal"
+    assert not codes, f"the run warns: {result.warnings}"
+    return "equal"
 
 
 def federated(draw, **options):

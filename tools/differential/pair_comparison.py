@@ -50,7 +50,7 @@ def verdict_of(draw: Draw, runs: Runs) -> Verdict:
     warnings = warnings_in([*runs.of_owners, *(found for result in results for found in result.diagnostics)])
     is_warned = False
     if runs.evaluated is not None and not faults:
-        step = _best_step(loop, runs.trained) if draw.stopping else len(loop.models) - 1
+        step = _best_step(loop, runs.trained) if draw.stopping and not draw.local else len(loop.models) - 1
         faults = list(_evaluation_faults(loop, step, runs.evaluated))
         told = [found.code for found in warnings_in(demofl.Result(runs.evaluated.folder).diagnostics)]
         lacks_state = draw.local and (draw.stopping or draw.sampling)  # of an earlier model, or at a site that was never sampled

@@ -52,7 +52,7 @@ def _training_keys(draw: Draw, is_second: bool = False) -> Dict[str, Any]:
 
 
 def _evaluation_keys(draw: Draw, trained: demofl.Result) -> Dict[str, Any]:
-    model = trained.folder / "best.safetensors" if draw.stopping else trained
+    model = trained.folder / "best.safetensors" if draw.stopping and not draw.local else trained
     return {
         "task": "evaluate", "models": model, "curves": draw.has_curves, "by_site": draw.by_site,
         "code": "code" if draw.code else None}

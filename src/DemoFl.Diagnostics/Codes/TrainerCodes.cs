@@ -273,6 +273,13 @@ internal static class TrainerCodes
         "Pass `keep_model=True`, or `keep_model=False` if you do not need that model."
     );
 
+    public static readonly DiagnosticCode TrainerDataChanges = new(
+        "trainer-data-changes",
+        Owner,
+        "The function `trainer=` gave a party other training examples than in an earlier call. Other validation examples end the run.",
+        "Split the data outside the function, or with a generator that is seeded by the party's index."
+    );
+
     public static readonly DiagnosticCode ExecutorTrainedCopy = new(
         "executor-trained-copy",
         Owner,

@@ -161,6 +161,7 @@ class TrainerService:
                 raise JobRefused(ONLY_EVALUATES)
             start = self._origin_of(start)
         self._states.begin(self._stateful, request.run, start, kind)
+        self._states.check_evaluated()
         self._states.is_start_trained = request.start_is_trained or start in TRAINED
         shapes = self._trainer.describe(job)
         resolve_again(self._trainer)

@@ -45,8 +45,9 @@ def run(
     folder
         The run folder; by default a new one under ``runs``.
     resume
-        Continue the run in ``folder`` after its last committed round. The trainers get back their ``party_state()``, and Flower client
-        objects and a strategy the attributes that rounds have changed. These are stored with pickle, so resume only a folder that you trust.
+        Continue the run in ``folder`` after its last committed round. The trainers get back their ``party_state()``. Flower client
+        objects and a strategy get back the numbers, arrays and PyTorch objects among their attributes that rounds have changed. All of
+        these are stored with pickle, so resume only a folder that you trust.
     progress
         Print a progress bar and the metrics of each round, numbered as in :attr:`Result.history`.
     callbacks
@@ -94,10 +95,10 @@ def run(
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
     Persistent ``DataLoader`` workers are seeded only once, and after three aborts in a row a round draws other parties.
 
-    With ``trainer=``, party 0's trainer supplies the start model and receives the final one. The run fails if a party's tensors,
-    ``Subset`` or scikit-learn rows differ between calls; it cannot compare other data. Concurrent trainers may share a PyTorch module, but
-    nothing else that training changes. After an abort or a resume, a party may train twice with the same ``plan.index``, and a class
-    with ``party_state()`` must then return to its earlier state.
+    With ``trainer=``, party 0's trainer supplies the start model and receives the final one. The run fails if a party's validation
+    examples differ between calls, and warns if only its training examples do. It compares tensors, a ``Subset`` and scikit-learn rows, and
+    no other data. Concurrent trainers may share a PyTorch module, but nothing else that training changes. After an abort or a resume, a
+    party may train twice with the same ``plan.index``, and a class with ``party_state()`` must then return to its earlier state.
 
     With ``executor=``, a party's state returns with each result, so any worker can take its next round. If a trainer in a list has no
     ``party_state()`` of its own class, all its attributes return as copies. Your PyTorch modules among them are updated at the end, but not

@@ -205,16 +205,16 @@ def test_the_nodes_own_finding_of_unlisted_metrics_is_a_repeat(ignored, recwarn)
 def test_earlier_results_are_uncoded_and_gain_only_the_analysts_warnings(tmp_path, recwarn):
     (tmp_path / "report.json").write_text(json.dumps({"warnings": ["Of the run."]}))
     (tmp_path / "result.json").write_text(json.dumps({"warnings": ["Of the query."]}))
-    issued = JobWarnings(ignore_warnings=["strategy-state-lost"])
+    issued = JobWarnings(ignore_warnings=["argument-local-only"])
     with sent_to(issued.add):
-        warn("strategy-state-lost", "velocity", "Of the strategy.")
+        warn("argument-local-only", "partition", "Of the call.")
         warn("seed-repeats", "", "Of a trainer.")
 
     demofl.Result(tmp_path)._take(issued)
 
     stored = demofl.Result(tmp_path)
     assert stored.diagnostics[0] == demofl.Diagnostic("uncoded", "warning", "analyst", "Of the run", "Of the run.")
-    assert stored.warnings == ["Of the run.", "Of the strategy.", "Of the query."]
+    assert stored.warnings == ["Of the run.", "Of the call.", "Of the query."]
 
 
 @pytest.mark.parametrize("ignored, sent", [((), [("trainer-ignores-key", "lr")]), (["trainer-ignores-key"], [])])
@@ -228,9 +228,9 @@ def test_a_served_trainer_tells_its_node_unless_the_code_is_ignored(serve, ignor
 
 def test_a_description_has_the_trainers_warnings(serve, recwarn):
     trainer = FunctionTrainer(fixed_rate)
-    trainer.describe = lambda job: warn("start-columns-unnamed", "", "No names.")
+    trainer.describe = lambda job: warn("flower-buffers-unnamed", "", "No names.")
 
-    assert [found.code for found in serve(trainer).describe({}).diagnostics] == ["start-columns-unnamed"]
+    assert [found.code for found in serve(trainer).describe({}).diagnostics] == ["flower-buffers-unnamed"]
 
 
 def test_a_warning_that_returns_from_the_node_is_no_second_one(recwarn):

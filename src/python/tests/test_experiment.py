@@ -107,18 +107,18 @@ def test_waiting_for_the_turn_ends_if_its_trainer_has_failed():
             pass
 
 
-@pytest.mark.parametrize("job, names_best_by, warned", [
-    ({"patience": "3"}, False, ["patience"]), ({"stop-accuracy": "0.9"}, False, ["stop_accuracy"]), ({}, True, ["best_by"]),
-    ({"best-by": "min:mae"}, False, ["best_by"]), ({"patience": "0"}, False, []), ({"patience": "3", "best-by": "loss"}, True, [])])
-def test_selection_that_seems_to_follow_the_function_warns(folder, job, names_best_by, warned, recwarn):
+@pytest.mark.parametrize("job, names_best_by, refused", [
+    ({"patience": "3"}, False, "patience"), ({"stop-accuracy": "0.9"}, False, "stop_accuracy"), ({}, True, "best_by"),
+    ({"best-by": "min:mae"}, False, "best_by"), ({"patience": "0"}, False, ""), ({"patience": "3", "best-by": "loss"}, True, "")])
+def test_selection_that_seems_to_follow_the_function_is_refused(folder, job, names_best_by, refused):
     watcher = experiment(folder, evaluate=lambda model: {"accuracy": 1, "mae": 0})
     watcher.event(ROUNDS[1])
-    watcher.warn_of_selection(job, names_best_by)
-    assert [str(caught.message).split()[0] for caught in recwarn] == warned
+    with pytest.raises(ValueError, match=f"^{refused} would follow") if refused else contextlib.nullcontext():
+        watcher.check_selection(job, names_best_by)
 
 
-def test_selection_by_an_argument_warns_after_the_first_round(folder):
+def test_selection_by_an_argument_is_refused_after_the_first_round(folder):
     watcher = experiment(folder, evaluate=lambda model: {"auc": 1})
     watcher.keys = {"best-by": "min:auc"}
-    with pytest.warns(demofl.RunWarning, match="^best_by and result.best"):
+    with pytest.raises(ValueError, match="^best_by would follow"):
         watcher.event(ROUNDS[1])

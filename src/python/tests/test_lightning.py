@@ -272,12 +272,14 @@ def test_a_scheduler_that_restarts_warns_unless_that_is_meant():
     assert warnings_of(lambda self: restarting(self, 0.1 if self.trainer.plan.index < 3 else 0.01)) == []
 
 
-def test_batches_that_differ_from_the_jobs_or_never_change_warn():
+def test_batches_that_differ_from_the_jobs_warn_and_those_that_never_change_are_refused():
     fixed = Classifier.configure_optimizers
     options = {"steps": 2}
 
-    assert warnings_of(fixed, ("epochs", "batch"), options, data.DataLoader(PAIRS, 4)) == [
-        "The job sets epochs", "The job sets batch", "With steps="]
+    assert warnings_of(fixed, ("epochs", "batch"), options, data.DataLoader(PAIRS, 4, shuffle=True)) == [
+        "The job sets epochs", "The job sets batch"]
+    with pytest.raises(ValueError, match="same first batches"):
+        warnings_of(fixed, (), options, data.DataLoader(PAIRS, 4))
     assert warnings_of(fixed, (), options, data.DataLoader(PAIRS, 4, shuffle=True)) == []
     assert warnings_of(fixed, (), options, data.DataLoader(PAIRS, 6)) == []
 

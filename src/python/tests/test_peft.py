@@ -50,8 +50,9 @@ def test_a_model_that_cannot_hold_the_result_says_so(tmp_path):
     trained.lm_head.requires_grad_()
     result = result_of(trained, tmp_path)
 
-    with pytest.warns(demofl.RunWarning, match="lacks 1 of .*lm_head.weight"):
+    with pytest.raises(ValueError, match="would lack 1 of .*lm_head.weight"):
         result.save_adapter(trained, tmp_path / "adapter")
+    assert not (tmp_path / "adapter").exists()
     with pytest.raises(TypeError, match="not a PEFT model"):
         result.save_adapter(base(), tmp_path / "adapter")
     with pytest.raises(ValueError, match="lora_A"):

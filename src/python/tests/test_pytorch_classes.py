@@ -36,31 +36,37 @@ def outcome(writer, reader, folder, **fields):
 @pytest.mark.parametrize("dataset, options, expected", [
     (named("abc"), {}, ""), (named("ab"), {}, ""), (PAIRS, {}, "classes-unchecked"), (named("bc"), {"classes": False}, ""),
     (named("bc", target_transform=lambda number: number + 1), {}, ""), (named("", classes=list("bbcc")), {}, "classes-unchecked"),
-    (named("abd"), {}, "classes-differ"), (named("bc"), {}, "the classes differ"), (PAIRS, {"classes": ["b", "a"]}, "the classes differ"),
-    (named("", inner=named("bc")), {}, "classes-differ"), (named("bc", find_classes=0, samples=[("b/x", 1), ("c/x", 2)]), {}, ""),
+    (named("abd"), {}, "the classes differ"), (named("abd"), {"classes": list("abc")}, ""), (named("bc"), {}, "the classes differ"),
+    (PAIRS, {"classes": ["b", "a"]}, "the classes differ"), (named("", inner=named("abd")), {}, "classes-differ"),
+    (named("", inner=named("bc")), {}, "the classes differ"), (named("bc", find_classes=0, samples=[("b/x", 1), ("c/x", 2)]), {}, ""),
     (data.DataLoader(data.Subset(named("bc") + named("b"), [0])), {}, "the classes differ"),
     (named("", features={"label": SimpleNamespace(names=["c", "b"])}), {}, "the classes differ")])
-def test_another_number_is_refused_and_another_name_warns(dataset, options, expected, tmp_path):
+def test_evident_differences_are_refused_and_doubtful_ones_warn(dataset, options, expected, tmp_path):
     assert outcome(trainer_of(nn.Linear(3, 3), named("abc")), trainer_of(nn.Linear(3, 3), dataset, **options), tmp_path) == expected
 
 
-def test_an_epsilon_a_file_without_names_and_a_long_list_refuse_nothing(tmp_path):
+def test_an_epsilon_and_a_file_without_names_refuse_nothing_that_comes_from_the_data(tmp_path):
     first, second = (trainer_of(normed(), named(names)) for names in ("ab", "ba"))
     assert outcome(first, second, tmp_path, averaging_keys=("epsilon",)) == "classes-differ"
     assert outcome(trainer_of(normed()), second, tmp_path) == "classes-unchecked"
+    assert outcome(first, trainer_of(normed(), classes=["b", "a"]), tmp_path, averaging_keys=("epsilon",)) == "the classes differ"
+
+
+def test_a_long_list_is_compared_by_its_hash(tmp_path):
     first, second = (trainer_of(normed(), classes=range(start, 20_000)) for start in (1, 2))
-    assert (outcome(first, first, tmp_path), outcome(first, second, tmp_path)) == ("", "classes-differ")
+    assert (outcome(first, first, tmp_path), outcome(first, second, tmp_path)) == ("", "the classes differ")
 
 
 def test_names_that_do_not_fit_the_output_layer_are_compared_by_their_hash(tmp_path):
     lacking, whole, many = (trainer_of(nn.Linear(3, 3), named(names)) for names in ("yz", "xyz", "wxyz"))
     assert "y" not in fingerprint_of(lacking, tmp_path) and fingerprint_of(many, tmp_path) == ""
-    assert outcome(lacking, whole, tmp_path) == outcome(whole, many, tmp_path) == "classes-differ"
+    assert (outcome(lacking, whole, tmp_path), outcome(whole, many, tmp_path)) == ("the classes differ", "classes-differ")
+    assert outcome(trainer_of(nn.Linear(3, 3), named("xy")), whole, tmp_path) == ""
 
 
 def test_a_scripts_datasets_are_found(tmp_path, monkeypatch):
     monkeypatch.setattr("gc.get_objects", lambda: [1, named("b")])
-    assert outcome(trainer_of(normed(), named("ab")), ModuleExchange(normed(), (), None, (), True, None), tmp_path) == "classes-differ"
+    assert outcome(trainer_of(normed(), named("ab")), ModuleExchange(normed(), (), None, (), True, None), tmp_path) == "the classes differ"
 
 
 def test_only_a_personal_head_keeps_the_names_private(tmp_path):

@@ -214,7 +214,7 @@ def test_the_module_moves_only_when_asked():
     assert moves == ["cpu"]
 
 
-def test_an_earlier_model_beside_the_final_local_tensors_warns():
+def test_an_earlier_model_beside_the_final_local_tensors_is_refused():
     trainer = trainer_of(normed(), local="2")
     start = start_of(trainer)
     with Host() as host:
@@ -224,5 +224,7 @@ def test_an_earlier_model_beside_the_final_local_tensors_warns():
         host.load_result(final)
     trainer.load_result(final)
     trainer.load_result(start)
-    with pytest.warns(demofl.RunWarning, match="this is an earlier one"):
+    with pytest.raises(ValueError, match="this is an earlier one"):
         trainer.load_result(best)
+    demofl.pytorch.load(trainer.model, best, strict=False)
+    assert trainer.model[0].weight.tolist() == best["0.weight"].tolist()

@@ -1,5 +1,6 @@
 """A script with two ranks. ``scripts/differential adapters`` has real launchers and FSDP2."""
 
+import contextlib
 import os
 import sys
 from types import SimpleNamespace
@@ -74,10 +75,10 @@ def test_two_ranks_equal_a_plain_loop_also_after_a_cancellation_and_a_crash(tmp_
         assert (update.sample_count, update.loss_sum, update.metrics) == (12, 6, {"rounds": (2 * index, 2)})
 
 
-@pytest.mark.parametrize("counts, per_rank, examples, loss, warns", [
-    ((12, 12), None, 12, 2, False), ((6, 6), None, 12, 2, False), ((9, 3), None, 12, 1.5, False), ((12,), None, 12, 1, False),
-    ((7, 7), None, 7, 2, True), ((7, 7), True, 14, 2, False), ((6, 6), False, 6, 2, False)])
-def test_examples_count_once_however_the_ranks_report_them(counts, per_rank, examples, loss, warns, warned):
+@pytest.mark.parametrize("counts, per_rank, examples, loss", [
+    ((12, 12), None, 12, 2), ((6, 6), None, 12, 2), ((9, 3), None, 12, 1.5), ((12,), None, 12, 1), ((7, 7), True, 14, 2),
+    ((6, 6), False, 6, 2)])
+def test_examples_count_once_however_the_ranks_report_them(counts, per_rank, examples, loss):
     reports = [Report(n, figures_of(n, {"loss": mean, "mae": mean, "dice": (1, 5)})) for n, mean in zip(counts, (1, 3))]
     ranks = SimpleNamespace(count=2, share=lambda step, own: reports if step == "report" else [own])
     ranks.sampler = data.DistributedSampler(PAIRS, 2, 0)
@@ -85,18 +86,17 @@ def test_examples_count_once_however_the_ranks_report_them(counts, per_rank, exa
     total = RankReports(ranks, per_rank).combine(reports[0], "training")
 
     assert total == (examples, figures_of(examples, {"loss": loss, "mae": loss, "dice": (len(counts), 5 * len(counts))}))
-    assert ("per_rank" in warned()) == warns
 
 
-@pytest.mark.parametrize("validated, examples, warns", [(20, 40, False), (50, 50, True)])
-def test_validation_may_count_per_rank_while_training_counts_the_site(validated, examples, warns, warned):
+@pytest.mark.parametrize("validated, examples", [(20, 40), (50, None), (7, None)])
+def test_validation_may_count_per_rank_while_training_counts_the_site_unless_that_is_ambiguous(validated, examples):
     ranks = SimpleNamespace(count=2, share=lambda step, own: [own, own])
     ranks.samplers = [data.DistributedSampler(range(rows), 2, 0) for rows in (100, 40)]
     reports = RankReports(ranks, None)
 
     assert reports.combine(Report(100, figures_of(100, {"loss": 1})), "training").examples == 100
-    assert reports.combine(Report(validated, figures_of(validated, {"loss": 1})), "evaluation").examples == examples
-    assert ("per_rank" in warned()) == warns
+    with contextlib.nullcontext() if examples else pytest.raises(ScriptError, match="pass per_rank=True"):
+        assert reports.combine(Report(validated, figures_of(validated, {"loss": 1})), "evaluation").examples == examples
 
 
 @pytest.mark.parametrize("rows, count", [(75, 2), (10, 4), (2, 5), (12, 3)])

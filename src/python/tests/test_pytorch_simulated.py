@@ -1,5 +1,6 @@
 """Trainers that are made for each call or work on an executor, and the SCAFFOLD example, beside plain loops. No program runs."""
 
+import contextlib
 import copy
 import functools
 import os
@@ -164,3 +165,17 @@ def test_a_loaders_generator_that_restarts_warns(is_made, repeatable, count, tmp
         for index in (1, 2):
             party.train(start_of(new(0)), plan(round=index, seed=index, repeatable=repeatable))
     assert ["own generator restarts" in found.text for found in issued.diagnostics] == [True] * count
+
+
+@pytest.mark.parametrize("changing", ["training", "validation", "nothing"])
+def test_new_validation_examples_are_refused_and_new_training_examples_warn(changing, tmp_path, warned):
+    def new(index):
+        generator = torch.Generator().manual_seed(index) if changing == "nothing" else None
+        training, validation = torch.utils.data.random_split(PAIRS, [6, 6], generator or torch.default_generator)
+        return trainer_of(torch.nn.Linear(3, 2), training, holdout=PAIRS if changing == "training" else validation)
+
+    with LocalHost(parallel=False) as host:
+        party = host.maker(new, tmp_path).party(0)
+        with pytest.raises(ValueError, match="other validation examples") if changing == "validation" else contextlib.nullcontext():
+            party.train(start_of(new(0)), plan())
+    assert ("other training examples" in warned()) == (changing == "training")

@@ -49,8 +49,6 @@ def warnings_of(keys, dataset=PAIRS, decay=0.1, **options):
     (("lr", "weight-decay"), {"optimizer": torch.optim.AdamW, "decay": 0}, "AdamW keeps its own 0.01"),
     (("epochs",), {"steps": 2}, "sets epochs"),
     (("batch",), {"dataset": data.DataLoader(PAIRS, 4)}, "sets batch"),
-    ((), {"dataset": data.DataLoader(PAIRS, 3), "steps": 2}, "same first batches"),
-    ((), {"dataset": data.DataLoader(Augmented(X, Y), 3), "steps": 2}, "same first batches"),
     ((), {"dataset": data.DataLoader(PAIRS, 3, sampler=range(12)), "steps": 2}, "same first batches"),
     ((), {"dataset": Stream(shuffles=False), "steps": 2}, "same first batches"),
     ((), {"scheduler": functools.partial(schedulers.ExponentialLR, gamma=0.5)}, "restarts in each round")])
@@ -58,6 +56,12 @@ def test_slip_warns_once(keys, options, words):
     (text,) = warnings_of(keys, **options)
 
     assert words in text
+
+
+@pytest.mark.parametrize("dataset", [PAIRS, Augmented(X, Y)])
+def test_steps_that_never_reach_the_end_of_an_unshuffled_loader_are_refused(dataset):
+    with pytest.raises(ValueError, match="same first batches.*shuffle=True"):
+        warnings_of((), data.DataLoader(dataset, 3), steps=2)
 
 
 @pytest.mark.parametrize("keys, options", [

@@ -1,14 +1,20 @@
 """Data-parallel wrappers, quantised bases and Accelerate's mixed precision."""
 
 import copy
+import sys
+import types
 
 import pytest
+from test_flower import Fitting
 from test_pytorch_classes import outcome
 from torch_reference import assert_matches, nn, normed, plain_loop, plan, pytorch, start_of, torch, train, trainer_of
 
 from demofl import safetensors
+from demofl._script.exchange import ArrayExchange
+from demofl._serving.classes import Classes
 from demofl._torch.exchange import ModuleExchange
-from demofl._warnings import sent_to
+from demofl.arrays import FunctionTrainer
+from demofl.flower import FlowerTrainer
 
 
 @pytest.mark.parametrize("writer, reader", [(nn.DataParallel, lambda model: model), (lambda model: model, nn.DataParallel)])
@@ -67,18 +73,45 @@ def test_a_module_of_opacus_trains_with_its_optimiser():
     assert_matches({name.removeprefix("_module."): array for name, array in update.parameters.items()}, expected)
 
 
-@pytest.mark.skipif(torch.__version__ < "2", reason="needs the step hooks of PyTorch 2")
-@pytest.mark.parametrize("make, codes", [(DPOptimizer, []), (pytorch.sgd, ["opacus-optimizer-missing"])])
-def test_a_script_that_steps_without_the_optimiser_of_opacus_is_warned(make, codes):
-    model = GradSampleModule(nn.Linear(3, 2))
-    notices = []
-    with sent_to(notices.append), ModuleExchange(model, (), None, (), True).training(pytorch.tensors_of(model), plan()):
-        optimizer = make(model.parameters(), plan())
-        model(torch.ones(1, 3)).sum().backward()
-        optimizer.step()
-        model.zero_grad()
+class OwnSgd(torch.optim.SGD):
+    """An optimiser from outside PyTorch."""
 
-    assert [notice.diagnostic.code for notice in notices] == codes
+
+def as_script(model, steps):
+    with ModuleExchange(model, (), None, (), True).training(pytorch.tensors_of(model), plan()):
+        steps()
+
+
+def as_script_with_arrays(model, steps):
+    with ArrayExchange(pytorch.tensors_of(model), Classes()).training({}, plan()):
+        steps()
+
+
+def as_function(model, steps):
+    FunctionTrainer(lambda parameters, plan: steps()).train({}, plan())
+
+
+def as_flower_client(model, steps):
+    client = Fitting(lambda arrays: steps() or (arrays, 1, {}))
+    FlowerTrainer(client).train(pytorch.tensors_of(model), plan())
+
+
+@pytest.mark.parametrize("play", [as_script, as_script_with_arrays, as_function, as_flower_client])
+@pytest.mark.parametrize("plain", [lambda private: private._inner, lambda private: OwnSgd(private.param_groups[0]["params"], 0.1)])
+def test_a_plain_optimiser_never_steps_a_module_of_opacus_even_after_a_private_one(play, plain, monkeypatch):
+    monkeypatch.setitem(sys.modules, "opacus", types.ModuleType("opacus"))
+    model = GradSampleModule(nn.Linear(3, 2))
+    private = DPOptimizer(model.parameters(), plan())
+    model(torch.ones(1, 3)).sum().backward()
+    play(model, private.step)
+    before = model._module.bias.tolist()
+
+    with pytest.raises(ValueError, match="is no DPOptimizer"):
+        play(model, plain(private).step)
+
+    assert model._module.bias.tolist() == before
+    play(model, torch.optim.SGD(nn.Linear(3, 2).parameters(), 0.1).step)
+    plain(private).step()  # outside a round, the module is its owner's
 
 
 class SavedModule(nn.Module):

@@ -1,5 +1,6 @@
 """Rounds of scikit-learn's linear models learn, and a plan that they cannot follow is refused."""
 
+import contextlib
 import json
 import warnings
 
@@ -323,11 +324,22 @@ def test_a_job_files_weight_decay_of_zero_keeps_the_penalty_and_warns(tmp_path):
         demofl.Service(Client()).submit(start=trainers[0], weight_decay=0)
 
 
-@pytest.mark.parametrize("own, warned", [(LogisticRegression(C=2), 1), (LogisticRegression(C=np.float32(1), max_iter=7), 0)])
-def test_a_party_with_another_objective_than_the_start_file_warns(tmp_path, recwarn, own, warned):
+@pytest.mark.parametrize("own, is_refused", [(LogisticRegression(C=2), True), (LogisticRegression(C=np.float32(1), max_iter=7), False)])
+def test_a_party_with_another_objective_than_the_start_file_is_refused(tmp_path, own, is_refused):
     SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1]).save_start(tmp_path / "start")
     content = (tmp_path / "start").read_bytes()
     metadata = json.loads(content[8:8 + int.from_bytes(content[:8], "little")])["__metadata__"]
     job = demofl.Job("ada", "external", {}, frozen_fingerprint=metadata.get("frozen_fingerprint", ""))
-    SklearnTrainer(own, *data(2, 1), [0, 1]).describe(job)
-    assert [str(caught.message).split(",")[0] for caught in recwarn] == ["The start file was written with C=1.0"] * warned
+    with pytest.raises(demofl.JobRefused, match="written with C=1.0") if is_refused else contextlib.nullcontext():
+        SklearnTrainer(own, *data(2, 1), [0, 1]).describe(job)
+
+
+def test_named_columns_refuse_a_start_file_without_names(tmp_path):
+    features, labels = data(2, 1)
+    frame = pytest.importorskip("pandas").DataFrame(features).add_prefix("column ")
+    SklearnTrainer(Ridge(), features, labels).save_start(tmp_path / "start")
+    job = demofl.Job("ada", "external", {name: array.shape for name, array in demofl.safetensors.load(tmp_path / "start").items()})
+
+    with pytest.raises(demofl.JobRefused, match="names no columns.*to_numpy"):
+        SklearnTrainer(Ridge(), frame, labels).describe(job)
+    assert SklearnTrainer(Ridge(), frame.to_numpy(), labels).describe(job) == job.tensors

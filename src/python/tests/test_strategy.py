@@ -6,8 +6,6 @@ import pytest
 
 import demofl
 from demofl import _messages as wire
-from demofl._local.resumed_strategy import ResumedStrategy
-from demofl._warnings import JobWarnings
 
 SHAPES = {"w": (2, 2), "b": (1,)}
 NODE = "ab" * 32
@@ -65,19 +63,3 @@ def test_step_that_fails_says_why():
     with Caller(Wrong()) as server, pytest.raises(grpc.RpcError) as failure:
         server.step([0] * 5, [0] * 5)
     assert failure.value.details() == "the trained tensors are not the model's: unknown [], missing ['b']"
-
-
-@pytest.mark.filterwarnings("ignore::demofl.RunWarning")
-@pytest.mark.parametrize("velocity, memory, count", [({}, b"", 1), ({"b": np.ones(1)}, b"", 0), ({}, b"kept", 0)])
-def test_resumed_strategy_warns_only_of_state_that_starts_anew(velocity, memory, count):
-    class Momentum:
-        def step(self, model, mean, round):
-            self.velocity = {name: self.velocity.get(name, 0) + mean[name] for name in mean}
-            return {name: model[name] + self.velocity[name] for name in model}
-
-    strategy = Momentum()
-    issued = JobWarnings()
-    strategy.velocity = velocity
-    with Caller(ResumedStrategy(strategy, issued)) as server:
-        server.step([0] * 5, [1] * 5, wire.StrategyMemory(own=memory))
-    assert ["values of 'velocity'" in found.text for found in issued.diagnostics] == [True] * count

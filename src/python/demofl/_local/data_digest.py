@@ -4,16 +4,22 @@ from __future__ import annotations
 
 import sys
 import zlib
-from typing import Any, Mapping
+from typing import Any, Mapping, NamedTuple
 
 import numpy as np
 
 from .._hooks import HasExamples, supports
 
 
-def digest_of(trainer: Any) -> int:
-    """A checksum of the training and validation data; 0 for a trainer whose data is unknown."""
-    return _of(trainer._examples()) if supports(trainer, HasExamples) else 0
+class Digest(NamedTuple):
+    """Checksums of a trainer's data; 0 for data that is absent or unknown."""
+
+    training: int = 0
+    validation: int = 0
+
+
+def digest_of(trainer: Any) -> Digest:
+    return Digest(*map(_of, trainer._examples())) if supports(trainer, HasExamples) else Digest()
 
 
 def _of(data: Any) -> int:

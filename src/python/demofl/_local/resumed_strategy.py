@@ -39,8 +39,7 @@ class ResumedStrategy:
         self._awaits_state = False
 
         # A run that resumes with the model that a step has received has not committed that step, unless the step kept the model.
-        keeps_model = all(np.array_equal(result.get(name), array) for name, array in model.items()) and sha256_of(model) == received
-        self._save("" if keeps_model else received)
+        self._save("" if _equals(result, model) and sha256_of(model) == received else received)
         return result
 
     def _save(self, mark: str) -> None:
@@ -57,6 +56,11 @@ class ResumedStrategy:
         if lost := pickle.loads(pickled).put(self._strategy):
             raise ValueError(f"the run cannot be resumed, because the new strategy has no '{lost[0]}' yet; create it in __init__")
         return True
+
+
+def _equals(result: Any, model: Parameters) -> bool:
+    """The caller of the step refuses a result of the wrong type."""
+    return isinstance(result, Mapping) and all(np.array_equal(result.get(name), array) for name, array in model.items())
 
 
 def _filled_attributes(holder: Any) -> Set[str]:

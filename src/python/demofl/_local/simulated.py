@@ -17,10 +17,11 @@ from .._hooks import (
 from .._serving.doubts import without_doubtful_scores
 from .._serving.job_states import has_local_tensors
 from .._serving.seeding import Seeded, seeded
+from .._torch.opacus import private_steps_only
 from .._user_code.state_file import dumps
 from .._warnings import Notices, deliver, sent_to, warn
 from ..trainer import Evaluation, Job, Parameters, Plan
-from .data_digest import digest_of
+from .data_digest import Digest, digest_of
 from .made_states import MadeStates
 from .module_turns import made_alone
 from .parcels import Parcel
@@ -37,7 +38,7 @@ class Call(NamedTuple):
     seeds: bool
 
     def on(self, trainer: Any) -> Any:
-        with self.seeding(0):
+        with self.seeding(0), private_steps_only():
             return without_doubtful_scores(getattr(trainer, self.method), self.parameters, self.plan)
 
     def seeding(self, stream: int) -> Any:
@@ -84,7 +85,7 @@ class Maker:
         self._describing = threading.Lock()
         self._job: Optional[Job] = None
         self._shapes: Any = None
-        self._digests: Dict[int, int] = {0: digest_of(first)}
+        self._digests: Dict[int, Digest] = {0: digest_of(first)}
 
     def party(self, index: int) -> Any:
         """The stand-in for a party's trainer, which holds neither data nor a model."""
@@ -108,10 +109,7 @@ class Maker:
             earlier = self.states.of_earlier_run(parameters, plan)
         arguments = (Call(method, parameters, plan, self._seeds), self._make, index, job, before or earlier, earlier is not None)
         answer, state, digest = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
-        if self._digests.setdefault(index, digest) != digest:
-            raise ValueError(
-                "the function trainer= gave this party other examples than in its earlier call, so training and validation data can mix. "
-                "It is called for every round: split the data outside it, or with a generator that is seeded by the index")
+        _check_examples(self._digests.setdefault(index, digest), digest)
         if state is not None and kind is not CallKind.EVALUATE:
             self.states.write(plan.party, state)
         return answer
@@ -140,9 +138,20 @@ class _Made(Seeded):
         return self._maker.call(self._index, method, parameters, plan)
 
 
+def _check_examples(first: Digest, now: Digest) -> None:
+    """New training examples in each round may be meant, as with a stream or an augmentation."""
+    remedy = "It is called for every round: split the data outside it, or with a generator that is seeded by the index."
+    if now.validation != first.validation:
+        raise ValueError(
+            "the function trainer= gave this party other validation examples than in its earlier call, so they can mix with its "
+            f"training data, and the rounds' figures cannot be compared. {remedy}")
+    if now.training != first.training:
+        warn("trainer-data-changes", "", f"The function trainer= gave a party other training examples than in its earlier call. {remedy}")
+
+
 def _on_new(
     call: Call, make: Any, index: int, job: Optional[Job], state: Optional[bytes], is_of_earlier_run: bool,
-) -> Tuple[Any, Optional[bytes], int]:
+) -> Tuple[Any, Optional[bytes], Digest]:
     """The answer of a new trainer, its state afterwards, and the digest of its data."""
     def new() -> Any:
         with call.seeding(1):

@@ -11,6 +11,7 @@ import numpy as np
 from .. import safetensors
 from .._calls import CallKind
 from .._serving.classes import Classes, compare, with_classes
+from .._torch.opacus import private_steps_only
 from ..trainer import Job, Parameters, Plan, Shape
 
 
@@ -89,7 +90,8 @@ class ArrayExchange:
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         self._arrays.update(parameters)
-        yield
+        with private_steps_only():
+            yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:

@@ -18,7 +18,7 @@ from .._hooks import (
 from .._user_code.state_file import StateFile
 from .._vectors import sha256_of
 from .._warnings import warn
-from ..trainer import Parameters, Plan
+from ..trainer import JobRefused, Parameters, Plan
 from .personal import personal_among
 from .resumed_party import ResumedParty
 from .snapshots import Attributes, copy_of, is_inner, same
@@ -43,6 +43,12 @@ class _Run:
     """Whether it has begun from the state that belongs to its start model."""
     is_displaced: bool = False
     """Whether later runs have taken the place of its state."""
+    lacks_local_tensors: bool = False
+    """Whether it evaluates an intermediate model, whose local tensors later rounds have overwritten."""
+
+    def has_passed(self, model: str) -> bool:
+        """Whether the model with this hash lies between the run's start and its known result."""
+        return bool(self.result) and model in self.models - {self.start, self.result}
 
 
 _by_trainer: Dict[int, JobStates] = {}
@@ -236,11 +242,17 @@ class JobStates:
         """Raises ValueError if the owner loads an intermediate model of the last run beside that run's final local tensors."""
         if not (self._is_released and self._has_local_tensors and self._runs):
             return
-        run = list(self._runs.values())[-1]
-        if run.result and sha256_of(parameters) in run.models - {run.start, run.result}:
+        if list(self._runs.values())[-1].has_passed(sha256_of(parameters)):
             raise ValueError(
                 "the local tensors belong to the run's final model, and this is an earlier one; load the final model, or train again "
                 "with fewer rounds. To combine them anyway, use demofl.pytorch.load(module, parameters, strict=False)")
+
+    def check_evaluated(self) -> None:
+        """Raises JobRefused if the job evaluates a model whose local tensors are known to be gone."""
+        if self._current is not None and self._current.lacks_local_tensors:
+            raise JobRefused(
+                "the local tensors belong to their run's final model, and this is an earlier one; evaluate the final model, or train "
+                "again with fewer rounds. The run's history has the validation figures of its earlier models")
 
     def _begin_evaluation(self, trainer: Any, run: str, model: str) -> None:
         """Lends the state of the run that made the model. The evaluation is not kept, so it displaces no run."""
@@ -252,6 +264,8 @@ class JobStates:
             self._loaded = states[-1] if states else self._offered
             _load(trainer, self._loaded)
         self._current = _Run(run, model, CallKind.EVALUATE, is_continued=bool(states) and not self._is_set_by_owner)
+        if self._has_local_tensors and not states and not self._is_set_by_owner:
+            self._current.lacks_local_tensors = any(other.has_passed(model) for other in self._runs.values())
         self._is_set_by_owner = False
 
     def _leave(self, trainer: Any) -> None:

@@ -22,8 +22,8 @@ class RoundStates:
     """The pickled states after the last two rounds, because the last one may not have been committed."""
 
     def __init__(self, stem: Path) -> None:
-        self.path = stem.with_suffix(".last")
-        self._previous = stem.with_suffix(".previous")
+        self.path = stem.with_name(f"{stem.name}.last")
+        self._previous = stem.with_name(f"{stem.name}.previous")
         self._mark: Optional[Mark] = None
 
     def write(self, mark: Mark, state: bytes) -> None:

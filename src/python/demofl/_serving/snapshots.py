@@ -120,7 +120,7 @@ def _same(one: Any, other: Any) -> bool:
         return _same(list(one.items()), list(other.items()))
     if isinstance(one, (list, tuple)):
         return len(one) == len(other) and all(map(_same, one, other))
-    if hasattr(one, "shape") and hasattr(one, "dtype"):
+    if hasattr(one, "shape") and hasattr(one, "dtype") and hasattr(one, "all"):  # Flower's Array has no arithmetic
         return one.shape == other.shape and bool(((one == other) | ((one != one) & (other != other))).all())
     if hasattr(one, "__dict__") and not callable(one):
         return _same(vars(one), vars(other))

@@ -79,5 +79,5 @@ def _is_plain(value: Any, depth: int = 0) -> bool:
     return is_array or value is None or isinstance(value, (numbers.Number, str, bytes))
 
 
-def _is_trained_tensor(own: Any, stored: Any) -> bool:
-    return bool(getattr(own, "requires_grad", False)) and type(own) is type(stored) and own.shape == stored.shape
+def _is_trained_tensor(value: Any, stored: Any) -> bool:
+    return bool(getattr(value, "requires_grad", False)) and type(value) is type(stored) and value.shape == stored.shape

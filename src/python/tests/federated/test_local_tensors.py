@@ -51,6 +51,17 @@ def test_only_the_final_model_has_its_local_tensors(kind, tmp_path):
     assert (told.code, told.subject) == ("local-tensors-untrained", "other") and "3 of the 3 sites" in told.text
 
 
+def test_an_earlier_model_of_the_trainers_own_run_is_refused():
+    sites = [trainer_of(site) for site in range(3)]
+    trained = demofl.run(sites, rounds=2, **SETTINGS)
+
+    with pytest.raises(demofl.Error, match="this is an earlier one; evaluate the final model"):
+        demofl.run(sites, task="evaluate", models={"final": trained, "earlier": trained.checkpoint(1)}, **SETTINGS)
+
+    result = demofl.run(sites, task="evaluate", models=trained, **SETTINGS)
+    assert result["measures"].query("measure == 'loss'").estimate.tolist() == pytest.approx([1 / 16])
+
+
 @pytest.mark.filterwarnings("ignore::demofl.RunWarning")
 def test_new_trainers_that_start_from_a_checkpoint_say_that_they_lack_its_local_tensors():
     first = demofl.run([trainer_of(site) for site in range(3)], rounds=1, **SETTINGS)
