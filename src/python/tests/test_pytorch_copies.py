@@ -36,7 +36,7 @@ def test_a_function_that_gives_other_examples_warns(data, warns, tmp_path, recwa
         party = host.maker(lambda index: PyTorchTrainer(torch.nn.Linear(1, 1), data(), torch.nn.MSELoss()), tmp_path).party(1)
         party.train(MODEL, plan())
         party.train(MODEL, plan())
-    assert any("other examples" in str(caught.message) for caught in recwarn) == warns
+    assert any("other training examples" in str(caught.message) for caught in recwarn) == warns
 
 
 class Own(PyTorchTrainer):

@@ -3,6 +3,7 @@
 import os
 import shutil
 import threading
+import warnings
 
 import numpy as np
 import pytest
@@ -20,7 +21,8 @@ SETTINGS = dict(start={"0": np.zeros(1)}, rounds=ROUNDS, folder="run", progress=
 
 
 def plain_loop():
-    weight = velocity = 0.0
+    weight = 0.0
+    velocity = 0.0
     for _ in range(ROUNDS):
         velocity = 0.9 * velocity + np.mean(AIMS) - weight
         weight += 0.05 * velocity
@@ -147,7 +149,6 @@ def test_a_new_strategy_gets_the_attributes_of_the_last_one():
     assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
 
 
-@pytest.mark.filterwarnings("ignore:the strategy at:demofl.RunWarning")  # the report keeps the refused attempt
 def test_a_strategy_whose_state_is_not_in_the_folder_is_refused_until_it_has_that_state():
     parties = list(map(Stateless, AIMS))
     first = Momentum()
@@ -157,4 +158,8 @@ def test_a_strategy_whose_state_is_not_in_the_folder_is_refused_until_it_has_tha
     with pytest.raises((demofl.Error, ValueError), match="lacks the earlier values of 'velocity'; set them"):
         demofl.run(parties, strategy=Momentum(), resume=True, **SETTINGS)
 
-    assert demofl.run(parties, strategy=first, resume=True, **SETTINGS).model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", ".*lacks the earlier values")  # the report keeps the refused attempt
+        result = demofl.run(parties, strategy=first, resume=True, **SETTINGS)
+
+    assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
