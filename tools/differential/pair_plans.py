@@ -67,7 +67,7 @@ def _questions_of(plan: Plan, sites: StudySites, names: List[str]) -> Dict[str, 
     drawn = (draw_question(sites, plan.seed, number) for number in numbers)
     for question in drawn:
         if not question.only and len(questions) <= plan.drawn:
-            questions[f"q{len(questions)}"] = {key: str(value) for key, value in question.keys.items()}
+            questions[f"q{len(questions)}"] = {key: str(value) for key, value in sites.keys_of(question).items()}
     if plan.fewer_sites:
         questions["q1"]["sites"] = names[:max(3, len(names) - 1)]
     return questions

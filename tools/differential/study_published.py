@@ -32,13 +32,14 @@ CASES = {
 }
 
 GROWING = {
-    "strata": {"task": "regression", "family": "binomial", "formula": "died ~ arm + age + strata(site)"},
+    "strata": {"task": "regression", "family": "binomial", "formula": "died ~ arm + age + strata(site)", "independent-rows": "true"},
     "linear random intercept": {"task": "regression", "formula": "pain ~ arm + age + (1 | patient)"},
     "logistic random intercept": {"task": "regression", "family": "binomial", "formula": "died ~ arm + age + (1 | patient)"},
     "Cox with every option": {
         "task": "cox", "ph-test": "log",
         "formula": "Surv(start, days, died) ~ arm + ns(age, [35, 60, 85]) + strata(sex) + cluster(patient)"},
-    "weighted curves": {"task": "survival", "formula": "Surv(days, died) ~ factor(arm)", "propensity": "arm ~ age + sex"},
+    "weighted curves": {
+        "task": "survival", "formula": "Surv(days, died) ~ factor(arm)", "propensity": "arm ~ age + sex", "independent-rows": "true"},
 }
 MAX_GROWTH = 12
 

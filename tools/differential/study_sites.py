@@ -33,8 +33,7 @@ def ask_sites(host, run, keys, data, members=0):
 class StudySites:
     """`faults` are those of the draft.
 
-    The owners add the categories that it may not publish, say that NA is missing where it asks, and that no number is a code.
-    They answer no other question.
+    The owners add the categories that it may not publish, and say that NA is missing where it asks. They answer no other question.
     With an even seed they say that each row is a person. Otherwise the product must find the patients by itself.
     """
 
@@ -82,6 +81,12 @@ class StudySites:
         patients = rows.groupby([self.table.site, "patient"]).ngroup()
         return rows.assign(**dates, **durations, site=self.table.site, patient=patients)
 
+    def keys_of(self, question):
+        """The question's job keys. Unless a model names the patients, R takes their rows as independent, which a job must declare."""
+        names_patients = "patient" in question.keys.get("formula", "")
+        ignores_repeats = self.counts_persons and question.keys["task"] != "statistics" and not names_patients
+        return {**question.keys, "independent-rows": "true"} if ignores_repeats else question.keys
+
     def ask(self, name, question):
         """The content of result.json."""
         schema = self.folder / "schema.json"
@@ -89,7 +94,7 @@ class StudySites:
             fields = [field if field["name"] in question.only else {**field, "exclude": True} for field in self.schema["fields"]]
             schema = self.folder / f"schema-{name}.json"
             schema.write_text(json.dumps({**self.schema, "fields": fields, "target": question.only[0]}, indent=1))
-        return ask_sites(self.host, self.folder / name, {**question.keys, "schema": schema}, self.data)
+        return ask_sites(self.host, self.folder / name, {**self.keys_of(question), "schema": schema}, self.data)
 
     def unwarned(self, question, result):
         """The columns that a question uses without a warning, although their draft has an open question."""
@@ -115,5 +120,3 @@ class StudySites:
             labels = {value if isinstance(value, str) else f"{value:g}" for value in values}
             field["categories"] = drafted + sorted(labels - set(drafted))
         field.pop("rareAs", None)
-        if "missing-value code?" in field.get("question", ""):
-            del field["question"]

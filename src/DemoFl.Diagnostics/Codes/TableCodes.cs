@@ -9,7 +9,7 @@ internal static class TableCodes
         "schema-question-open",
         Analyst,
         "A column that the job uses still has a `question` in the schema, so its values may be misread. If it asks about a "
-            + "missing-value code or a unit, a site that has such values refuses the job.",
+            + "missing-value code such as -999, or about a unit, a site that has such values refuses the job.",
         "Answer the question in the schema, and remove it."
     );
 
@@ -87,13 +87,6 @@ internal static class TableCodes
         "A number or a date that often stands for a missing value, such as -1, is read as a value. A job without an epsilon refuses "
             + "an evident one, such as -999 among positive numbers.",
         "List it under `missing` in the column's mapping. If it is a real value, set `\"asWritten\": true` there."
-    );
-
-    public static readonly DiagnosticCode MissingMarkerAmbiguous = new(
-        "missing-marker-ambiguous",
-        Owner,
-        "A cell such as `None` is not among its column's categories. It counts as missing, but could be a category.",
-        "Add it to the schema's `categories`, or list it under `missing` in the mapping."
     );
 
     public static readonly DiagnosticCode TwoDigitYear = new(

@@ -16,6 +16,9 @@ internal sealed partial class ValueGuard
 
     private const string Confirm = "If the values are right, put \"asWritten\": true into the column's mapping.";
 
+    /// <summary>Words for the measurements of a body that, like those of <see cref="Substance"/>, are never zero.</summary>
+    private static readonly string[] BodyMeasures = ["bmi", "weight", "height", "pressure", "bp", "sbp", "dbp", "pulse"];
+
     private readonly SchemaField _field;
     private readonly FieldMapping _mapping;
 
@@ -68,7 +71,7 @@ internal sealed partial class ValueGuard
     /// <exception cref="MisfitException">The question leaves open what a value means.</exception>
     public void RequireAnswers(string path)
     {
-        if (!_mapping.IsAsWritten && (_openCodes is not [] || _openDays is not [] || _otherUnitAbove is not null))
+        if (!_mapping.IsAsWritten && (_openCodes.Any(IsLikelyCode) || _openDays is not [] || _otherUnitAbove is not null))
         {
             throw Unanswered(path, isIndependentOfRows: true);
         }
@@ -83,16 +86,21 @@ internal sealed partial class ValueGuard
             return;
         }
 
-        double[] evident = _field.IsNumeric ? [.. EvidentCodes(values.Spread().Converted(AsWritten))] : [];
-        bool hasOpenCode = _openCodes.Any(code => evident.Contains(code) || _rows[code] >= (MayBeChance(code) ? SeveralRows : 1));
+        var numbers = values.Spread().Converted(AsWritten);
+        double[] evident = [.. EvidentCodes(numbers)];
+        var likelyCodes = _openCodes.Where(code => IsLikelyCode(code) || numbers.Distinct == 1);
+        bool hasOpenCode = likelyCodes.Any(code => evident.Contains(code) || _rows[code] >= (MayBeChance(code) ? SeveralRows : 1));
         bool hasOpenDay = values.Placeholders.Any(date => DateCells.DayOfPlaceholder(date) is { } day && _openDays.Contains(day));
-        if (hasOpenCode || hasOpenDay || _highest > _otherUnitAbove)
+
+        // A bound that is a code declares it a value, but only once the question is gone, in whatever words it was asked.
+        bool hasOpenBound = !string.IsNullOrWhiteSpace(_field.Question) && evident.Any(IsBound);
+        if (hasOpenCode || hasOpenDay || hasOpenBound || _highest > _otherUnitAbove)
         {
             throw Unanswered(path, isIndependentOfRows: false);
         }
 
-        // A bound that is a code declares it a value, and a value beyond a bound is refused as a violation.
-        var undeclared = evident.Where(code => code != _field.Minimum && code != _field.Maximum && IsWithinBounds(code));
+        // A value beyond a bound is refused as a violation.
+        var undeclared = evident.Where(code => !IsBound(code) && IsWithinBounds(code));
         var remoteDates = values.Placeholders.Where(date => DateCodes.IsRemote(date) && !DateCodes.IsUnreadable(date));
         if (undeclared.Select(MissingCodes.Text).Concat(remoteDates).FirstOrDefault() is { } cell)
         {
@@ -125,6 +133,12 @@ internal sealed partial class ValueGuard
 
     /// <summary>Undoes the mapping's conversion, which hides a code.</summary>
     private double AsWritten(double value) => _mapping.Converts ? Math.Round((value - _mapping.Offset) / _mapping.Factor, 6) : value;
+
+    /// <summary>Zero is often a real value, as of a dose.</summary>
+    private bool IsLikelyCode(double code) =>
+        code != 0 || Substance.MassOf(_field.Name) is not null || NameWords.Of(_field.Name).Intersect(BodyMeasures).Any();
+
+    private bool IsBound(double code) => code == _field.Minimum || code == _field.Maximum;
 
     private bool IsWithinBounds(double written)
     {

@@ -115,6 +115,19 @@ internal static partial class MissingCodes
     /// <summary>Whether a number is a common sentinel. Zero is handled separately.</summary>
     public static bool IsCode(double value) => Codes.Contains(value);
 
+    /// <summary>Whether a number beyond a field's bounds is a sentinel by itself, whatever the other rows have.</summary>
+    public static bool IsCodeBeyondBounds(double value, SchemaField field)
+    {
+        if (!(field.IsBelow(value) || field.IsAbove(value)) || !IsCode(value))
+        {
+            return false;
+        }
+
+        double largestBound = Math.Max(Math.Abs(field.Minimum ?? 0), Math.Abs(field.Maximum ?? 0));
+        bool isFar = Math.Abs(value) >= 999 && Math.Abs(value) > 2 * largestBound;
+        return isFar || (IsNines(value) && field.Minimum >= 0);
+    }
+
     /// <summary>Whether a text is a word for a missing value.</summary>
     public static bool IsWord(string cell) => Words.Contains(cell.Trim().ToLowerInvariant());
 

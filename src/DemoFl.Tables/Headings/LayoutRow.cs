@@ -26,12 +26,12 @@ internal static partial class LayoutRow
         return AreStrokes(cells) && cells.Any(cell => cell.Length >= 3);
     }
 
-    /// <summary>Whether the row beneath the header has a dash or two in every column, although the next row has a number.</summary>
+    /// <summary>Whether the row beneath the header has a dash or two in every column, although the next row has more than signs.</summary>
     public static bool IsShortRuler(Row row, Row next)
     {
         string[] cells = TextsOf(row);
         string[] below = TextsOf(next);
-        return cells.Length >= below.Length && AreStrokes(cells) && below.Any(cell => NumberParser.Read(cell) is not null);
+        return cells.Length >= below.Length && AreStrokes(cells) && below.Any(cell => cell.Any(char.IsLetterOrDigit));
     }
 
     private static ReadOnlySpan<byte> FirstText(Row row)

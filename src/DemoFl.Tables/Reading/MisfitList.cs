@@ -17,7 +17,6 @@ public sealed class MisfitList
     private readonly Dictionary<(MisfitKind, string, string), List<int>> _rows = [];
     private readonly Dictionary<(MisfitKind, string), Misfit> _totals = [];
     private readonly Dictionary<string, int> _different = new(StringComparer.Ordinal);
-    private readonly Dictionary<(string Field, string Marker), long> _doubtful = [];
 
     /// <summary>Violations in order of first occurrence; at most 1,000 per field, so that no field crowds out another.</summary>
     public ImmutableArray<Misfit> All => [.. _found.Values.Except(Rare)];
@@ -47,17 +46,7 @@ public sealed class MisfitList
 
     /// <summary>One sentence for each column and kind of violation, with its row count and what a model makes of such cells.</summary>
     internal IEnumerable<Diagnostic> PredictionWarnings =>
-        _totals
-            .Values.Select(total => ModelCodes.CellsOutsideSchema.Of($"{total.Field.Name}: {total.Kind}", total.PredictionWarning))
-            .Concat(
-                _doubtful.Select(d =>
-                    TableCodes.MissingMarkerAmbiguous.Of(
-                        $"{d.Key.Field}: {d.Key.Marker}",
-                        $"'{d.Key.Field}' has '{d.Key.Marker}' in {d.Value} {(d.Value == 1 ? "row" : "rows")}, "
-                            + "which is not among its categories. Such cells count as missing."
-                    )
-                )
-            );
+        _totals.Values.Select(total => ModelCodes.CellsOutsideSchema.Of($"{total.Field.Name}: {total.Kind}", total.PredictionWarning));
 
     /// <summary>Records a violation.</summary>
     public void Add(MisfitKind kind, SchemaField field, string cell = "", int line = 0)
@@ -116,10 +105,6 @@ public sealed class MisfitList
         double largestShare = misfits.Key.Kind == MisfitKind.NoLevel ? RareCategories : RareText;
         return rareRows <= largestShare * CountRows();
     }
-
-    /// <summary>Counts a missing-value marker that could be a category. It is no violation, but a prediction warns of it.</summary>
-    internal void AddDoubtfulMarker(SchemaField field, string marker) =>
-        _doubtful[(field.Name, marker)] = _doubtful.GetValueOrDefault((field.Name, marker)) + 1;
 
     /// <summary>Refuses a file that does not fit.</summary>
     /// <exception cref="MisfitException">There are violations; the message lists them and the fix.</exception>

@@ -467,6 +467,11 @@ public sealed class SchemaRows : IDisposable
                 return value;
             }
 
+            if (field.IsNumeric && MissingCodes.IsCodeBeyondBounds(value, field))
+            {
+                return double.NaN;
+            }
+
             if (value < field.Minimum)
             {
                 return field.Minimum.Value;

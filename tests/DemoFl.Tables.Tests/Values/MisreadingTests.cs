@@ -11,7 +11,6 @@ public sealed class MisreadingTests : ValueTests
     [InlineData("-999")]
     [InlineData("999")]
     [InlineData("-1")]
-    [InlineData("0")]
     public void Read_CodeWhoseQuestionIsOpen_IsRefusedUntilItIsAnswered(string code)
     {
         string path = Column($"{Weights}|{code}", times: 5);
@@ -23,6 +22,38 @@ public sealed class MisreadingTests : ValueTests
         Assert.Equal(66, Mean(ReadForJob(path, draft, $"{{'missing': ['{code}']}}")));
         Assert.DoesNotContain(double.NaN, ReadForJob(path, With(draft, field with { Question = null })));
         Assert.DoesNotContain(double.NaN, ReadForJob(path, draft, "{'asWritten': true}"));
+    }
+
+    [Fact]
+    public void Read_CodeWhoseQuestionIsReworded_IsRefused()
+    {
+        var schema = Schema(Number + ", 'constraints': {'minimum': -999}, 'question': 'Ask South about this'");
+
+        Assert.Matches("open question", Told(Column($"{Weights}|-999"), schema));
+    }
+
+    [Fact]
+    public void Read_ZeroWhoseQuestionIsOpen_IsRefusedOnlyWhereItIsNoLikelyValue()
+    {
+        string path = Column($"{Weights}|0", times: 5);
+        var draft = Describe(path);
+        var ofBody = With(draft, draft.Fields[0] with { Name = "cholesterol" });
+        using var rows = SchemaRows.Open(path, ofBody, Mapping("{'fields': {'cholesterol': {'column': 'x'}}}"));
+
+        Assert.Matches("open question", Assert.Throws<MisfitException>(() => ValuesOf(rows)).Told);
+        Assert.Equal(60.5, Mean(ReadForJob(path, draft)));
+        Assert.Equal(60.5, Mean(ReadForJob(path, draft, hasEpsilon: true)));
+        Assert.Matches("open question", Told(Column("0", times: 5), draft));
+    }
+
+    [Fact]
+    public void Read_CodeBeyondTheBoundsUnderAnEpsilon_IsMissingInsteadOfClamped()
+    {
+        var schema = Schema(Number + ", 'constraints': {'minimum': 0, 'maximum': 90}");
+
+        double[] values = ReadForJob(Column("-999|-9|999|-1|99|1000"), schema, hasEpsilon: true);
+
+        Assert.Equal([double.NaN, double.NaN, double.NaN, 0, 90, 90], values);
     }
 
     [Fact]
@@ -161,6 +192,10 @@ public sealed class MisreadingTests : ValueTests
     [InlineData("x,y,z\nYour age,Serum urea,Ward\n1,2,a\n3,4,b\n")]
     public void Read_RulersAndFurtherHeaders_AreNoRows(string table) =>
         Assert.Equal([1, 3], ReadForJob(Folder.Write("t.csv", table), Schema(Number)));
+
+    [Fact]
+    public void Read_DashesAboveWords_AreNoRow() =>
+        Assert.Equal(["sex|ward", "f|a"], Cells.Of(Folder.Write("t.csv", "sex,ward\n-,-\nf,a\n")));
 
     [Fact]
     public void Read_FirstRowOfNegativeFindings_IsData() =>

@@ -53,7 +53,7 @@ internal sealed class DataDescribe
             Infer a draft schema from a table, for all data owners to agree on.
 
             Because the schema is shared, bounds are rounded and categories of fewer than 10 persons count as "(other)". Values
-            count as written. An ambiguous column gets a "question": results warn until you resolve it in the file and remove it.
+            count as written. An ambiguous column gets a "question": jobs warn or refuse until you answer it in the file and remove it.
             Each further owner can use --with to add categories, wider bounds and columns from their own table.
 
             Examples:
