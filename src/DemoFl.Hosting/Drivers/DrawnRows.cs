@@ -46,13 +46,15 @@ internal static class DrawnRows
         return request with { Schema = plain, Where = null, Complete = null, MinRows = 1 };
     }
 
-    /// <summary>The field without the marks, formats and bounds that the drawn cells need not follow.</summary>
+    /// <summary>The field without the marks, formats, bounds and doubts that do not concern the drawn cells.</summary>
     private static SchemaField InPlainNotation(SchemaField field) =>
         field with
         {
             Notation = FieldNotation.Detected,
             Source = new FieldDocument { Type = field.Type == FieldType.Date ? field.Source.Type : null, Others = field.Source.Others },
             Missing = [],
+            MissingRanges = [],
+            Question = null,
             Minimum = null,
             Maximum = null,
             ExcludesMinimum = false,

@@ -34,6 +34,7 @@ internal sealed class DatasetDraft
         // An inferred schema was agreed with nobody: cells that violate it only count as missing.
         var violations = Check.Findings.Where(f => Chosen.Any(c => c.Name == f.Field));
         Problems = schema is null ? [] : [.. violations.Select(f => f.Text)];
+        Problems = [.. Problems, .. CodeProblems()];
         if (Chosen.Count < 2)
         {
             Problems = [.. Problems, "A model needs a target and a feature. Share at least two columns."];
@@ -93,6 +94,23 @@ internal sealed class DatasetDraft
         var table = OwnTable.Of(path, name, WriteTo(path), rules);
         long inFile = table.Duplicates == 0 ? 0 : DuplicateRows.CountIn(_path, Check.Mapping.Complete(null));
         return table with { Duplicates = Math.Min(table.Duplicates, inFile) };
+    }
+
+    /// <summary>A code such as -999 would be sold as a value.</summary>
+    private IEnumerable<string> CodeProblems()
+    {
+        using var rows = SchemaRows.Open(_path, _schema, Check.Mapping);
+        rows.Warns = false;
+        var survey = new JobSurvey(rows, Chosen.Where(field => !field.HasLevels).Select(field => _schema.Fields.IndexOf(field)));
+        while (rows.Read())
+        {
+            survey.Add();
+        }
+
+        return survey.UndeclaredCodes.Select(found =>
+            $"'{found.Column}' has {found.Cell}, which looks like a missing-value code. Blank it in the file, or list it under \"missing\" "
+            + "in the column's mapping. If it is a real value, put \"asWritten\": true there."
+        );
     }
 
     /// <summary>Inference gives no indicator to the last column, which it takes for the target, so the blanks are counted here.</summary>

@@ -25,6 +25,13 @@ internal sealed class JobSurvey
 
     public IEnumerable<Diagnostic> Warnings => _columns.SelectMany(column => column.Values.Warnings());
 
+    /// <summary>The columns with an evident missing-value code that nobody has declared, each with that cell.</summary>
+    public IEnumerable<(string Column, string Cell)> UndeclaredCodes =>
+        from column in _columns
+        let cell = column.Guard.UndeclaredCode(column.Values)
+        where cell is not null
+        select (_rows.Schema.Fields[column.Field].Name, cell);
+
     private string Path => _rows.Table.Path;
 
     /// <summary>Call it before the first row is read.</summary>

@@ -52,6 +52,9 @@ internal sealed partial class ValueGuard
 
     private string Name => Misfit.Shown(_field.Name);
 
+    /// <summary>A bound that is a code declares it a value, but only once the question is gone, however it was worded.</summary>
+    private bool HasQuestion => !string.IsNullOrWhiteSpace(_field.Question);
+
     /// <summary>Takes the field's value of the current row.</summary>
     public void Add(double value)
     {
@@ -91,18 +94,13 @@ internal sealed partial class ValueGuard
         var likelyCodes = _openCodes.Where(code => IsLikelyCode(code) || numbers.Distinct == 1);
         bool hasOpenCode = likelyCodes.Any(code => evident.Contains(code) || _rows[code] >= (MayBeChance(code) ? SeveralRows : 1));
         bool hasOpenDay = values.Placeholders.Any(date => DateCells.DayOfPlaceholder(date) is { } day && _openDays.Contains(day));
-
-        // A bound that is a code declares it a value, but only once the question is gone, in whatever words it was asked.
-        bool hasOpenBound = !string.IsNullOrWhiteSpace(_field.Question) && evident.Any(IsBound);
+        bool hasOpenBound = HasQuestion && evident.Any(IsBound);
         if (hasOpenCode || hasOpenDay || hasOpenBound || _highest > _otherUnitAbove)
         {
             throw Unanswered(path, isIndependentOfRows: false);
         }
 
-        // A value beyond a bound is refused as a violation.
-        var undeclared = evident.Where(code => !IsBound(code) && IsWithinBounds(code));
-        var remoteDates = values.Placeholders.Where(date => DateCodes.IsRemote(date) && !DateCodes.IsUnreadable(date));
-        if (undeclared.Select(MissingCodes.Text).Concat(remoteDates).FirstOrDefault() is { } cell)
+        if (UndeclaredCode(values) is { } cell)
         {
             throw new MisfitException(
                 $"{path}: '{Name}' has {cell}, which looks like a missing-value code. "
@@ -125,6 +123,21 @@ internal sealed partial class ValueGuard
                 Told = $"the column '{Name}' has two-digit years whose century is unclear; its owner must export them with four digits",
             };
         }
+    }
+
+    /// <summary>An evident missing-value code or placeholder that nobody has declared; null if the rows have none.</summary>
+    public string? UndeclaredCode(ValueSurvey values)
+    {
+        if (_mapping.IsAsWritten)
+        {
+            return null;
+        }
+
+        // A value beyond a bound is a violation instead.
+        var evident = EvidentCodes(values.Spread().Converted(AsWritten));
+        var undeclared = evident.Where(code => IsWithinBounds(code) && (HasQuestion || !IsBound(code)));
+        var remoteDates = values.Placeholders.Where(date => DateCodes.IsRemote(date) && !DateCodes.IsUnreadable(date));
+        return undeclared.Select(MissingCodes.Text).Concat(remoteDates).FirstOrDefault();
     }
 
     private static bool MayBeChance(double code) => code is >= -1 and < 100;

@@ -85,9 +85,9 @@ public sealed class SchemaExtensionTests : FolderTests
     }
 
     [Theory]
-    [InlineData("I III|I II NA", "'NA' is a category here")]
-    [InlineData("I III|I NA|I II", "'NA' counts as missing")]
-    [InlineData("I III NA|I II", "'NA' counts as missing")]
+    [InlineData("A C|A EU NA", "'NA' is a category here")]
+    [InlineData("A C|A NA|A EU", "'NA' counts as missing")]
+    [InlineData("A C NA|A EU", "'NA' counts as missing")]
     public void Of_CategoriesThatMakeAMarkerDoubtful_AsksAndAcceptsEveryTable(string tables, string question)
     {
         string[] paths = [.. tables.Split('|').Select((cells, site) => TableOf(site, cells.Split(' ')))];
@@ -98,7 +98,7 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.Contains(question, schema.Fields[0].Question, StringComparison.Ordinal);
 
         string TableOf(int site, string[] cells) =>
-            Folder.Write($"{site}.csv", Rows.Of("stage,y", 60, i => $"{cells[i % cells.Length]},{i}"));
+            Folder.Write($"{site}.csv", Rows.Of("zone,y", 60, i => $"{cells[i % cells.Length]},{i}"));
     }
 
     [Fact]

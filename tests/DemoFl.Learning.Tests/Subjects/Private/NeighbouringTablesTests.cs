@@ -32,7 +32,7 @@ public sealed class NeighbouringTablesTests : InMemoryFolderTests
     }
 
     [Fact]
-    public void Answer_ValueOutOfBounds_IsThatOfTheBound() => Assert.Equal(Answers("10,a,no", "sick"), Answers("999,a,no", "sick"));
+    public void Answer_ValueOutOfBounds_IsThatOfTheBound() => Assert.Equal(Answers("10,a,no", "sick"), Answers("998.5,a,no", "sick"));
 
     [Fact]
     public void Answer_SchemaThatNoRowFits_HasTheSameRowCountAndNoGradient()
