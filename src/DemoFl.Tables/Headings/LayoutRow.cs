@@ -26,12 +26,12 @@ internal static partial class LayoutRow
         return AreStrokes(cells) && cells.Any(cell => cell.Length >= 3);
     }
 
-    /// <summary>Whether the row beneath the header has a dash or two in every column, although the next row has more than signs.</summary>
+    /// <summary>Whether the row beneath the header has only dashes, of which one stands above more than a sign.</summary>
     public static bool IsShortRuler(Row row, Row next)
     {
-        string[] cells = TextsOf(row);
-        string[] below = TextsOf(next);
-        return cells.Length >= below.Length && AreStrokes(cells) && below.Any(cell => cell.Any(char.IsLetterOrDigit));
+        var columns = Enumerable.Range(0, Math.Min(row.Count, next.Count));
+        var dashed = columns.Where(column => CellText.Of(row[column]).Length > 0);
+        return AreStrokes(TextsOf(row)) && dashed.Any(column => CellText.Of(next[column]).Any(char.IsLetterOrDigit));
     }
 
     private static ReadOnlySpan<byte> FirstText(Row row)

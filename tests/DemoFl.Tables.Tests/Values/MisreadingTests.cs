@@ -183,6 +183,7 @@ public sealed class MisreadingTests : ValueTests
     [Theory]
     [InlineData("x,y,z\n---,---,---\n1,2,a\n3,4,b\n")]
     [InlineData("x,y,z\n-,-,-\n1,2,a\n3,4,b\n")]
+    [InlineData("x,y,z\n-,-,\n1,2,a\n3,4,b\n")]
     [InlineData("x,y,z\n--,-,--\n1,2,a\n3,4,b\n\n(2 rows affected)\n")]
     [InlineData("x;y;z\n===;===;===\n1;2;a\n3;4;b\n===;===;===\n")]
     [InlineData("| x | y | z |\n|:--|--:|:-:|\n| 1 | 2 | a |\n| 3 | 4 | b |\n")]
@@ -199,7 +200,7 @@ public sealed class MisreadingTests : ValueTests
 
     [Fact]
     public void Read_FirstRowOfNegativeFindings_IsData() =>
-        Assert.Equal(["er|pr", "|", "+|"], Cells.Of(Folder.Write("t.csv", "er,pr\n-,-\n+,-\n")));
+        Assert.Equal(["er|pr|age", "||", "+||50"], Cells.Of(Folder.Write("t.csv", "er,pr,age\n-,-,\n+,-,50\n")));
 
     private static TableSchema With(TableSchema schema, SchemaField first) => schema.WithFields([first, schema.Fields[1]]);
 
