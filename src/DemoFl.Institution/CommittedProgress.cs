@@ -29,7 +29,7 @@ internal sealed class CommittedProgress(Job job, ModelSnapshot start, ModelShelf
             ModelHash = result.Model,
             Model = models.Find(result.Model),
             Clip = new ClipState(result.NextClip, result.QuietRounds),
-            Moments = result.Moments is { } hash ? new Moments(initial.Moments!.Layout, models.Find(hash)!.Blob) : null,
+            Moments = result.Moments is { } hash ? job.Definition.MomentsOf(models.Find(hash)!.Blob) : null,
             LastCommit = new RoundCommittedRecord
             {
                 Round = last.Round.Value,

@@ -52,7 +52,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <summary>The log in which the table's reader has entered the run; null if this party does not keep it.</summary>
     internal DrawLog? Draws { get; init; }
 
-    /// <summary>Whether the job's model may have been trained on the rows that are now held out.</summary>
+    /// <summary>Whether the party evaluates on no rows, because the model may have been trained on those that it holds out.</summary>
     internal bool HasSeenHeldOutRows => _table is { HasSeenHeldOutRows: true };
 
     /// <summary>The fewest rows that a filter may keep or leave out.</summary>
@@ -82,8 +82,9 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         var rows = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
         var sites = CreateSiteCheck(job, level);
-        var auxiliary = CreateAuxiliarySubjects(job, rows, sites);
-        var trainer = new EmbeddedTrainer(name, rows.Train, turns) { Validation = rows.Test };
+        var validation = rows.HasSeenTest ? rows.Test.Subset([]) : rows.Test;
+        var auxiliary = CreateAuxiliarySubjects(job, rows, validation, sites);
+        var trainer = new EmbeddedTrainer(name, rows.Train, turns) { Validation = validation };
         var terms = ReadingTerms.Of(job);
         _table = new LoadedTable(trainer, terms, auxiliary)
         {
@@ -181,7 +182,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         return rows;
     }
 
-    private Dictionary<string, IPartySubject> CreateAuxiliarySubjects(JobTerms job, TrainTest rows, FitSites? sites)
+    private Dictionary<string, IPartySubject> CreateAuxiliarySubjects(JobTerms job, TrainTest rows, Dataset validation, FitSites? sites)
     {
         if (job.Table is not { IsAgreed: true } table)
         {
@@ -201,7 +202,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Audited)] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict)] = preparation,
             [TableRun.Filling] = preparation,
-            [TableRun.Evaluation] = new EvaluationParty(table, job.Model, rows.Test) { Sites = sites },
+            [TableRun.Evaluation] = new EvaluationParty(table, job.Model, validation) { Sites = sites },
         };
     }
 

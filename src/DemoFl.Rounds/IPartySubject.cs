@@ -47,9 +47,6 @@ public abstract class PartyAnswer
     /// <summary>The reason why the answer needs no entry, although its round is logged.</summary>
     internal LogExemption Exemption { get; init; }
 
-    /// <summary>Whether the answer measures a model on held-out rows on which it may have been trained.</summary>
-    internal bool HasSeenHeldOutRows { get; init; }
-
     /// <summary>The software with which a site function has computed the answer. The server gets it beside the vector.</summary>
     internal Functions.SiteVersions Versions { get; init; } = Functions.SiteVersions.None;
 

@@ -46,22 +46,9 @@ internal sealed record DrawLog(string Path)
 {
     public const string Extension = ".draws";
 
-    public static readonly Diagnostic Changed = TrainingCodes.HeldOutRowsChanged.Of(
-        "The table's rows, their order or their persons have changed since this run began, so it may now hold out rows that it has "
-            + "trained on, which makes its metrics too good. Restore the table, or begin a new run. "
-            + "A query keeps its order only with ORDER BY."
-    );
-
     private const int MaxRuns = 200;
     private const int MaxModelsOfRun = 500;
     private const int ModelDigits = 16;
-
-    /// <summary>The warning for a run that cannot draw by person.</summary>
-    public static Diagnostic IgnoresPersons(string column, string remedy) =>
-        TrainingCodes.HeldOutIgnoresPersons.Of(
-            column,
-            $"'{column}' repeats, but this run holds out rows and not persons, which makes its metrics too good. {remedy}"
-        );
 
     public RunDraws? Find(RunId run) => Array.Find(Read(), draws => draws.Run == $"{run}");
 

@@ -139,7 +139,8 @@ internal sealed class InstitutionCommand
         }
 
         RunPlace.MakePrivate(settings.Folder);
-        JobPaths.Warn(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
+        _data.RequireGiven(parsed);
+        JobPaths.Check(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
         DiagnosticSink.Report(ServerExposure.OfFolder(folder));
         DiagnosticSink.Report(settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
         new ConsentNotices(owner, name, parsed.GetValue(_allow)!).AtOwnJob(values, job.Table is not null);
@@ -156,7 +157,6 @@ internal sealed class InstitutionCommand
         await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(_metrics), events);
         await using var institution = await Institution.Institution.StartAsync(
             settings, job, observer, ConsoleLog.At(parsed.GetValue(_level)), CommandContext.Current.Clock);
-        _data.WarnIfSynthetic(parsed);
         Announce(institution, events);
         foreach (string note in events is null ? InstitutionNotes.Of(values, job) : [])
         {
@@ -238,7 +238,7 @@ internal sealed class InstitutionCommand
         DisclosureGate? gate = null;
         if (hasData)
         {
-            _data.WarnIfSynthetic(parsed);
+            _data.RequireGiven(parsed);
             var (rules, record, _) = owner.Open(name);
 
             // Without noise nothing is charged, so the disclosure log is not opened.

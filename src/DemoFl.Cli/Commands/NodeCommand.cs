@@ -205,16 +205,16 @@ internal sealed class NodeCommand
             OpenPage = _page.Read(parsed),
             Started = () =>
             {
+                if (named.Length == 0 && !data.IsEmpty)
+                {
+                    _data.RequireGiven(parsed);
+                }
+
                 TrustWarning.Write(trust);
                 DiagnosticSink.Report(UnusedKit(parsed));
                 if (parsed.GetValue(_withText))
                 {
                     events?.Write(new NodeLine.Started());
-                }
-
-                if (named.Length == 0 && !data.IsEmpty)
-                {
-                    _data.WarnIfSynthetic(parsed);
                 }
             },
         }.RunAsync(logging, stop.Token);

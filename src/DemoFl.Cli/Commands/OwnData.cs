@@ -9,7 +9,7 @@ internal sealed class OwnData
 {
     private readonly Option<string> _data = new PathOption<string>(Flags.Data, ValuePaths.Data)
     {
-        Description = "Training data: a table's path, generated[:...], mnist:DIR or cifar10:DIR.", DefaultValueFactory = _ => "generated",
+        Description = "Training data: a table's path, generated[:...], mnist:DIR or cifar10:DIR.",
     };
     private readonly Option<string> _partition = new(Flags.Partition) { HelpName = "SCHEME", Description = "Scheme for partitioning the data among parties: iid, shards:2, dirichlet:0.5, dirichlet-equal:0.5.", DefaultValueFactory = _ => "iid" };
     private readonly Option<int> _parts = new(Flags.Parts) { Description = "Number of partitions; 1 uses all the data.", DefaultValueFactory = _ => 1 };
@@ -38,13 +38,13 @@ internal sealed class OwnData
     /// <summary>Whether a trainer of the owner's holds the data.</summary>
     private bool IsExternal(ParseResult parsed) => parsed.GetValue(_trainer) is not null;
 
-    /// <summary>Warns if neither --data nor --trainer is given.</summary>
-    public void WarnIfSynthetic(ParseResult parsed)
+    /// <summary>Refuses to train on synthetic data that nobody has asked for, which could enter a model of real data.</summary>
+    /// <exception cref="CliException">Neither --data nor --trainer is given.</exception>
+    public void RequireGiven(ParseResult parsed)
     {
-        if (!IsExternal(parsed) && parsed.GetResult(_data) is not { Implicit: false })
+        if (!IsGiven(parsed))
         {
-            DiagnosticSink.Report(NodeCodes.SyntheticDataByDefault.Of(
-                "no --data given, so this node trains on SYNTHETIC data. Pass --data FILE, or --data generated to confirm."));
+            throw new CliException("No data is given. Pass --data FILE or --trainer ADDRESS, or --data generated for synthetic images.");
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class OwnData
         }
         else if (!hasNamed || given is not null)
         {
-            specs[DataSettings.Unnamed] = parsed.GetValue(_data)!;
+            specs[DataSettings.Unnamed] = parsed.GetValue(_data) ?? "generated";
         }
 
         var partition = new DataPartition(

@@ -14,7 +14,8 @@ internal sealed class LineDisplay(TextWriter output, bool json, bool withText = 
 
     public void Event(RunLine happened, string text, string line)
     {
-        if (!json && happened is RunLine.WaitingForNodes)
+        // The line that names the last missing members must not be skipped, since no other may follow for hours.
+        if (!json && happened is RunLine.WaitingForNodes waiting && (waiting.Absent is null || waiting.Present < waiting.Needed))
         {
             if (Stopwatch.GetElapsedTime(_lastWaiting) < WaitingLinesApart)
             {

@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Checks;
 
-/// <summary>Detects a <c>best-by</c> metric of an unknown name that is maximised, although it behaves like an error.</summary>
+/// <summary>Refuses a <c>best-by</c> metric of an unknown name that is maximised, although it behaves like an error.</summary>
 internal sealed class DirectionCheck(TrainingOptions? options)
 {
     /// <summary>The changes of the metric that are awaited, unless the run ends earlier.</summary>
@@ -13,11 +13,18 @@ internal sealed class DirectionCheck(TrainingOptions? options)
     private int _changes;
     private int _likeAnError;
 
-    public Diagnostic? Check(CheckedRound round)
+    /// <exception cref="UnusableSumException">The best model would be chosen in the wrong direction.</exception>
+    public void Check(CheckedRound round)
     {
         if (options is not { IsDirectionInferred: true, BestBy: { } name } || MetricNames.DirectionOf(name) != MetricDirection.Unknown)
         {
-            return null;
+            return;
+        }
+
+        // A resumed run continues the series from its last committed measurement.
+        if (_first is null && round.Before.History?.Measured is { Score: not (null or double.NaN) } earlier)
+        {
+            Observe(earlier);
         }
 
         if (round.After.History?.Measured is { Score: not (null or double.NaN) } measured)
@@ -27,13 +34,13 @@ internal sealed class DirectionCheck(TrainingOptions? options)
 
         // Checked before the final evaluation too, which would restart the series of a trainer that reports training figures.
         bool hasFallen = _first is { } first && _previous.Score < first.Score && !(_previous.Loss > first.Loss);
-        return hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast)
-            ? TrainingCodes.BestByDirection.Of(
-                name,
-                $"best-by maximises '{name}', but it falls as training proceeds, so the best model may be the worst one. "
-                    + $"Set best-by to min:{name} if lower is better"
-            )
-            : null;
+        if (hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast))
+        {
+            throw UnusableSumException.Refusal(
+                $"best-by would maximise '{name}', but it falls with the loss, so the best model would be the worst one. "
+                    + $"Set best-by to min:{name} if lower is better, or to max:{name}"
+            );
+        }
     }
 
     private void Observe(Judgement measured)

@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Coordinator.Checks;
 
 /// <summary>Detects settings that do not suit the model or the federation.</summary>
@@ -37,12 +39,16 @@ internal static class SettingChecks
                     + "Give the trainers validation data for that"
             );
         }
+    }
 
-        bool hasServerOptimizer = spec.Training.Server.Method != ServerMethod.None;
+    /// <exception cref="UnusableSumException">The server optimiser would be applied to unlisted running statistics.</exception>
+    public static void RequireBuffers(Job job, CheckedRound round)
+    {
+        bool hasServerOptimizer = round.Spec.Training.Server.Method != ServerMethod.None;
         if (round.Trained == 1 && hasServerOptimizer && job.Parameters.Buffers.Doubtful is [_, ..] names)
         {
-            yield return TrainingCodes.BuffersUndeclared.Of(
-                "the server optimiser is applied to tensors that sound like running statistics, which it would damage: "
+            throw UnusableSumException.Refusal(
+                "the server optimiser would damage tensors that are named like running statistics: "
                     + $"{string.Join(", ", names.Take(MaxNames))}{(names.Count > MaxNames ? " and more" : "")}. List the buffers in the "
                     + "start file with demofl.safetensors.save(..., buffers=[...]); an empty list means that all tensors are trained"
             );

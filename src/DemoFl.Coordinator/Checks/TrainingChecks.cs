@@ -3,7 +3,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Checks;
 
-/// <summary>A committed round of training or evaluation.</summary>
+/// <summary>A completed round of training or evaluation.</summary>
 /// <param name="Parties">The contributing parties, in the order of their answers.</param>
 /// <param name="Trained">The run's training rounds so far.</param>
 /// <param name="IsLast">Whether no training follows.</param>
@@ -43,8 +43,9 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
         }
     }
 
-    /// <summary>The findings of a committed round, which may repeat earlier ones.</summary>
-    public Diagnostic[] OnCommit(RoundOrder order, PartySet parties, SubjectState before, SubjectStep step, NextStep next)
+    /// <summary>The findings of a round that is about to be committed, which may repeat earlier ones.</summary>
+    /// <exception cref="UnusableSumException">The run's result would be wrong.</exception>
+    public Diagnostic[] BeforeCommit(RoundOrder order, PartySet parties, SubjectState before, SubjectStep step, NextStep next)
     {
         if (
             Checked(order) is not { } spec
@@ -58,11 +59,13 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
 
         bool isLast = next is NextStep.End or NextStep.Ask { Question: SubjectQuestion or TrainingQuestion { IfSkipped: NextStep.End } };
         var round = new CheckedRound(spec, [.. parties.Contributions.Select(c => c.Party)], earlier, step, progress.Done, isLast);
-        List<Diagnostic?> found = [_direction.Check(round), _percent.Check(round), .. _exposure.Check(round)];
+        _direction.Check(round);
+        List<Diagnostic?> found = [_percent.Check(round), .. _exposure.Check(round)];
 
         // Evaluations, and all groups but the last, leave the model as it is.
         if (progress.Done > subject.ProgressOf(before)?.Done)
         {
+            SettingChecks.RequireBuffers(job, round);
             found.AddRange(SettingChecks.Check(job, round));
             found.Add(_standstill.Check(round));
             if (job.Rule is not null)

@@ -21,8 +21,8 @@ internal sealed record JobDescription
     /// <summary>Whether the job sets a <c>party-deadline</c> that takes effect only under <c>on-party-lost: wait</c>.</summary>
     public bool HasPartyDeadline { get; init; }
 
-    /// <summary>Whether the job begins only once every member of the federation has joined.</summary>
-    public bool NeedsAllMembers { get; init; }
+    /// <summary>The sites without which the job does not begin.</summary>
+    public SiteDemand Demand { get; init; }
 
     /// <summary>The study plan or evaluation that is announced for the owners' approval; empty if the job has none.</summary>
     public string Plan { get; init; } = "";
@@ -92,4 +92,17 @@ internal sealed record Submission(uint Number = 0, string Name = "", string Auth
 
     /// <summary>The keys that the author set explicitly; null if unknown.</summary>
     public IReadOnlyList<string>? GivenKeys { get; init; }
+}
+
+/// <summary>The sites without which a job does not begin.</summary>
+internal enum SiteDemand
+{
+    /// <summary>None in particular: any sites will do, as long as there are enough.</summary>
+    Any,
+
+    /// <summary>Those that the job names, or else those of the server's roster, if it has one.</summary>
+    Listed,
+
+    /// <summary>Those of the roster, and every other site that is online.</summary>
+    All,
 }

@@ -44,8 +44,14 @@ internal abstract class RunDefinition
     /// <summary>The file extension of a checkpoint.</summary>
     public abstract string StateExtension { get; }
 
-    /// <summary>The tensors of the server optimiser's state; null without an optimiser.</summary>
-    public virtual ParameterLayout? MomentsLayout => null;
+    /// <summary>The size limit for the state of a server optimiser or a strategy.</summary>
+    public virtual long MaxMomentsBytes => 0;
+
+    /// <summary>The tensors of such a state, which has that many values; null if the job has none.</summary>
+    public virtual ParameterLayout? MomentsLayout(int length) => null;
+
+    /// <summary>Such a state, as it was received from a peer.</summary>
+    public Moments MomentsOf(Blob values) => new(MomentsLayout(values.Values.Length)!, values);
 
     /// <summary>The task's coordinator side, which issues round requests and processes the aggregates.</summary>
     public abstract IRoundSubject CreateRounds();

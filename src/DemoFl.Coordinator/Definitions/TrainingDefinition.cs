@@ -44,7 +44,11 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
 
     public override string StateExtension => CheckpointSeries.Tensors;
 
-    public override ParameterLayout? MomentsLayout => Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters);
+    public override long MaxMomentsBytes =>
+        job.Strategy is null ? MaxStateBytes * Moments.PerParameter(Rules.Training.Server.Method) : StrategyMemory.MaxStoredBytes;
+
+    public override ParameterLayout? MomentsLayout(int length) =>
+        job.Strategy is null ? Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters) : StrategyMemory.LayoutOf(length);
 
     public override IRoundSubject CreateRounds()
     {

@@ -34,6 +34,8 @@ public static class EventWords
 
         return line switch
         {
+            RunLine.WaitingForNodes { Absent: { } absent } m when m.Present >= m.Needed =>
+                $"waiting for {Reports.Participation.Listed(absent)}: the job needs every member, unless sites names others or is any",
             RunLine.WaitingForNodes m => string.Create(CultureInfo.InvariantCulture, $"{m.Present:N0} of {m.Needed:N0} nodes are here"),
             RunLine.WaitingForCandidates { Reason: { } reason } => reason,
             RunLine.WaitingForCandidates m => $"{m.Processes} processes can lead, {m.Needed} are needed; one process holds one slot",

@@ -39,7 +39,10 @@ internal abstract partial record RunLine
     private static RunLine? RecordOf(CoordinatorEvent happened) =>
         happened switch
         {
-            CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
+            CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed)
+            {
+                Absent = m.Absent.Count == 0 ? null : [.. m.Absent],
+            },
             CoordinatorEvent.WaitingForCandidates m => new WaitingForCandidates(m.Processes, m.Needed) { Reason = m.Reason },
             CoordinatorEvent.WaitingForParties m => new WaitingForParties(Ids(m.Missing), m.AtMost?.TotalSeconds),
             CoordinatorEvent.WaitingForRecovery m => new WaitingForRecovery(
@@ -82,7 +85,6 @@ internal abstract partial record RunLine
                 Harmless = m.Clipping.IsHarmless,
                 JobRound = m.JobRound,
             },
-            CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
             _ => null,
         };
 
@@ -108,7 +110,12 @@ internal abstract partial record RunLine
 
     private static string[] Ids(IEnumerable<NodeId> nodes) => [.. nodes.Select(node => node.ToString())];
 
-    public sealed record WaitingForNodes(int Present, int Needed) : RunLine;
+    public sealed record WaitingForNodes(int Present, int Needed) : RunLine
+    {
+        /// <summary>The members that the job waits for by name; null if any would do.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string[]? Absent { get; init; }
+    }
 
     public sealed record WaitingForCandidates(int Processes, int Needed) : RunLine
     {
@@ -195,8 +202,6 @@ internal abstract partial record RunLine
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool Harmless { get; init; }
     }
-
-    public sealed record StatisticsClipped(ulong Round, string? Stage, ulong Values, double Clip) : Finding;
 
     public sealed record GroupsLost(IReadOnlyList<string> Parties, int Left) : RunLine;
 

@@ -34,7 +34,6 @@ internal abstract partial record RunLine
                 clipping.Values > 0 ? "clip" : "max-samples",
                 $"round {m.JobRound ?? m.Round} is not exact federated averaging: {clipping.Describe()}. See docs/guides/averaging.md."
             ),
-            StatisticsClipped m => TrainingCodes.ScalesClipped.Of(m.Stage ?? "", TextOf(m)),
             _ => null,
         };
 
@@ -48,15 +47,6 @@ internal abstract partial record RunLine
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging."
         );
     }
-
-    private static string TextOf(StatisticsClipped clipped) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"before training, {clipped.Values} of the parties' {clipped.Stage} of columns were clipped at "
-                + $"{clipped.Clip:0} and are wrong, so those columns are badly scaled. "
-                + $"Look for columns beyond {StatisticsEncoding.MeansClip:0}, or that are 0 except for one example in a million; "
-                + $"change their unit or leave them out."
-        );
 
     /// <summary>An event that can carry a diagnostic.</summary>
     public abstract record Finding : RunLine

@@ -25,7 +25,6 @@ namespace DemoFl.Coordinator.Events;
 [JsonSerializable(typeof(RunLine.SgdFallback))]
 [JsonSerializable(typeof(RunLine.Calibrated))]
 [JsonSerializable(typeof(RunLine.Clipped))]
-[JsonSerializable(typeof(RunLine.StatisticsClipped))]
 [JsonSerializable(typeof(RunLine.GroupsLost))]
 [JsonSerializable(typeof(RunLine.LeaderLost))]
 [JsonSerializable(typeof(RunLine.Reorganising))]

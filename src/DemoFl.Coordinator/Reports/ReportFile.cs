@@ -52,22 +52,24 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     /// <summary>Chains another observer after this one.</summary>
     public IRunObserver And(IRunObserver next) => new ObserverPair(this, next);
 
-    /// <summary>The same, and warns both if the job's test set is not that of the earlier rounds.</summary>
+    /// <summary>The same, and records the job's test set.</summary>
+    /// <exception cref="InvalidDataException">It is not that of the earlier rounds.</exception>
     internal IRunObserver And(IRunObserver next, Job run) =>
         run is { HasTestFile: true, HeldOut: { } examples } ? new TestSetWatch(examples, this, And(next)) : And(next);
 
-    /// <summary>Records the digest of the test set, and returns the one before, if any.</summary>
-    internal string? ExchangeTestSet(string digest)
+    /// <summary>The recorded digest of the test set, or null.</summary>
+    internal string? TestSet
     {
-        string? earlier;
-        lock (_gate)
+        get
         {
-            earlier = Known().TestSet;
+            lock (_gate)
+            {
+                return Known().TestSet;
+            }
         }
-
-        Share(new RunReport { TestSet = digest });
-        return earlier;
     }
+
+    internal void RecordTestSet(string digest) => Share(new RunReport { TestSet = digest });
 
     public void On(CoordinatorEvent happened)
     {

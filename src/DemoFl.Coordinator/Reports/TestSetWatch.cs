@@ -5,30 +5,40 @@ using DemoFl.Relay;
 
 namespace DemoFl.Coordinator.Reports;
 
-/// <summary>Warns at the first round after a restart or failover if the server now evaluates on other examples.</summary>
-internal sealed class TestSetWatch(Dataset testSet, ReportFile file, IRunObserver next) : IRunObserver
+/// <summary>Keeps a run to one test set, whose digest it records with its first round.</summary>
+internal sealed class TestSetWatch : IRunObserver
 {
-    private bool _hasCompared;
+    private readonly string _digest;
+    private readonly ReportFile _file;
+    private readonly IRunObserver _next;
+    private bool _hasRecorded;
 
-    public void On(CoordinatorEvent happened) => next.On(happened);
+    /// <exception cref="InvalidDataException">The earlier rounds were evaluated on other examples.</exception>
+    public TestSetWatch(Dataset testSet, ReportFile file, IRunObserver next)
+    {
+        _digest = DigestOf(testSet.Unscaled ?? testSet);
+        _file = file;
+        _next = next;
+        if (file.TestSet is { } earlier && earlier != _digest)
+        {
+            throw new InvalidDataException(
+                "The test set in data differs from that of the run's earlier rounds, so their metrics cannot be compared. "
+                    + "Restore the file on every server, or start a new run."
+            );
+        }
+    }
+
+    public void On(CoordinatorEvent happened) => _next.On(happened);
 
     public void On(RoundReport report)
     {
-        if (!_hasCompared)
+        if (!_hasRecorded)
         {
-            _hasCompared = true;
-            string digest = DigestOf(testSet.Unscaled ?? testSet);
-            if (file.ExchangeTestSet(digest) is { } earlier && earlier != digest)
-            {
-                string round = report.Progress is { } progress ? $"{progress.Done}" : $"{report.Round}";
-                string warning =
-                    $"the test set in data differs from round {round} on, so the metrics and the choice of the best model mix "
-                    + "two sets. Keep the same file on every server until a job ends";
-                next.On(new CoordinatorEvent.Warning(TrainingCodes.TestSetChanged.Of(warning)));
-            }
+            _hasRecorded = true;
+            _file.RecordTestSet(_digest);
         }
 
-        next.On(report);
+        _next.On(report);
     }
 
     private static string DigestOf(Dataset examples)

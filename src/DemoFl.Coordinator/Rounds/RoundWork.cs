@@ -194,6 +194,8 @@ public sealed class RoundWork(
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
         sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party), HasEarlierNodes = HasEarlierNodes() };
         var step = _subject.Take(before, order, sum with { Call = Calls?.Asked });
+        var next = _subject.Next(step.State);
+        var findings = Checks?.BeforeCommit(order, effect.Intersection, before, step, next) ?? [];
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
         {
@@ -224,9 +226,8 @@ public sealed class RoundWork(
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
         Attendance?.Add(effect.Intersection.Contributions.Select(c => c.Party));
-        var next = _subject.Next(step.State);
         Warn(step.Diagnostics);
-        Warn(Checks?.OnCommit(order, effect.Intersection, before, step, next) ?? []);
+        Warn(findings);
         Calls?.Committed(model);
 
         // Parties hear this hash, and could find a small total from that of its file.
@@ -257,7 +258,7 @@ public sealed class RoundWork(
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)
         {
             Log.CommitFailed(logger, round, job.Submission.IsRestricted ? "the private job's log says why" : e.Message);
-            answer = new CoordinatorInput.CommitFailed(round, e.Message);
+            answer = new CoordinatorInput.CommitFailed(round, e.Message) { EndsRun = e is UnusableSumException { EndsRun: true } };
         }
 
         await post(answer);

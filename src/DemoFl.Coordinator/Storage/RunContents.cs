@@ -88,9 +88,7 @@ public sealed class RunContents
     /// <summary>Loads a round's server optimiser state; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
     public Moments? FindMoments(ulong round) =>
-        _moments.PathOf(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) && Begin() is { } moments
-            ? ReadMoments(path, moments.Layout)
-            : null;
+        _moments.PathOf(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? ReadMoments(path) : null;
 
     /// <summary>The bytes of a round's sum, up to 2 GiB, or null.</summary>
     public byte[]? FindClosing(ulong round) => LoadClosing(round)?.ToArray();
@@ -153,21 +151,25 @@ public sealed class RunContents
 
     private Moments? LoadMoments(RunProgress progress)
     {
-        var moments = Begin();
-        if (moments is null || progress.LastCommit is not { } commit)
+        var initial = _job.Definition.InitialMoments();
+        if (progress.LastCommit is not { } commit || (initial is null && commit.Moments is ""))
         {
-            return moments;
+            return initial;
         }
 
         string path = _moments.PathOf(commit.Moments);
-        moments = ReadMoments(path, moments.Layout);
+        var moments = ReadMoments(path);
         return moments.Hash == Field.Hash(commit.MomentsHash, "moments_hash")
             ? moments
             : throw new InvalidDataException($"{path} is not the server optimiser's state that the journal committed.");
     }
 
-    private Moments? Begin() => _job.Definition.InitialMoments();
-
-    private static Moments ReadMoments(string path, ParameterLayout layout) =>
-        new(layout, StateFiles.ReadTensors(path, layout, "the job's server optimiser"));
+    private Moments ReadMoments(string path)
+    {
+        var (layout, values, _) = CheckpointFile.Load(path);
+        var expected = _job.Definition.MomentsLayout(layout.Length) ?? throw new InvalidDataException($"{path} belongs to another job.");
+        return layout.SameAs(expected, out string difference)
+            ? new Moments(expected, values)
+            : throw new InvalidDataException($"{path} does not fit the job's server optimiser: {difference}.");
+    }
 }

@@ -133,13 +133,6 @@ internal static class NodeCodes
         "Restart the node to apply a correction or a withdrawal at once."
     );
 
-    public static readonly DiagnosticCode SyntheticDataByDefault = new(
-        "synthetic-data-by-default",
-        Owner,
-        "Neither `--data` nor `--trainer` is given, so the node trains on synthetic data.",
-        "Pass `--data FILE`, or confirm with `--data generated`."
-    );
-
     public static readonly DiagnosticCode PrivateJob = new(
         "private-job",
         Owner,

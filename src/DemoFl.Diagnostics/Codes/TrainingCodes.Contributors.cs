@@ -43,8 +43,10 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode EvaluationWithheld = new(
         "evaluation-withheld",
         Analyst,
-        "A model of a table has no evaluation: fewer than `k-min` sites hold out rows, or the owners have not approved changed sites.",
-        "Hold out rows at more sites, or at none, and keep the same sites."
+        "A model of a table has no evaluation, because fewer than `k-min` sites hold out rows or the owners have not approved changed "
+            + "sites. Or a site does not evaluate, because the model may have been trained on the rows or persons that it holds out.",
+        "Hold out rows at more sites, or at none, and keep the same sites. After a table has changed, train a new model with a `schema`, "
+            + "and ask the owners to keep a column of identifiers."
     );
 
     public static readonly DiagnosticCode AucWithheld = new(

@@ -22,8 +22,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode MembersAbsent = new(
         "members-absent",
         Analyst,
-        "A result or a model lacks members of the federation that the job did not mean to leave out.",
-        "Set `sites` to `all` to wait for every member, or name the job's sites."
+        "A result or a model lacks sites that were in contact with a server without a roster, or joined the roster after the job began.",
+        "Name the job's `sites`, or set the key to `all` to wait for every site, or to `any` to accept those that are present."
     );
 
     public static readonly DiagnosticCode RoundOverdue = new(

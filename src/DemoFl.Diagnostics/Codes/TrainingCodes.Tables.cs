@@ -27,13 +27,6 @@ internal static partial class TrainingCodes
         "Upgrade every node."
     );
 
-    public static readonly DiagnosticCode ScalesClipped = new(
-        "scales-clipped",
-        Analyst,
-        "Some parties' statistics of columns exceeded the range of a round before training, so those columns are badly scaled.",
-        "Change the unit of columns that are huge or nearly always 0, or leave them out."
-    );
-
     public static readonly DiagnosticCode FeatureTooSparse = new(
         "feature-too-sparse",
         Analyst,
@@ -70,16 +63,9 @@ internal static partial class TrainingCodes
 
     public static readonly DiagnosticCode FeatureRounded = new(
         "feature-rounded",
-        Analyst,
-        "A column's values or bounds lie too close together for float32, so its values are rounded.",
+        Owner,
+        "A column's bounds lie too close together for float32, so a job with an `epsilon` rounds its values.",
         "Give the column a `center` and a `scale` in the schema."
-    );
-
-    public static readonly DiagnosticCode TargetRounded = new(
-        "target-rounded",
-        Analyst,
-        "The target varies too little for float32, or not at all. For trees, the limit is about a hundred-thousandth of its size.",
-        "Subtract a constant from it at every site, with `offset` in the mappings."
     );
 
     public static readonly DiagnosticCode ImputedMedianCoarse = new(
@@ -101,45 +87,6 @@ internal static partial class TrainingCodes
         Owner,
         "Values of a column lie many times its `scale` from its `center`, and the job does not standardise them.",
         "Raise its `scale` in the schema."
-    );
-
-    public static readonly DiagnosticCode FeatureUnitsDiffer = new(
-        "feature-units-differ",
-        Owner,
-        "Every value of a column lies over 10 standard deviations from that column's mean in the job's table.",
-        "Check the units. If they are right, ask for a job with a schema."
-    );
-
-    public static readonly DiagnosticCode ClassNumbersAmbiguous = new(
-        "class-numbers-ambiguous",
-        Owner,
-        "A table lacks some of the job's classes and numbers its own alphabetically, so its labels may mean other classes than at "
-            + "other sites.",
-        "List all classes in the job's order after the table's path, as in `,classes=high/low/medium`."
-    );
-
-    public static readonly DiagnosticCode HeldOutRowsChanged = new(
-        "held-out-rows-changed",
-        Owner,
-        "A table's held-out rows have changed since the run began, or since a run that may have trained the start model. The model may "
-            + "thus be evaluated on rows that it was trained on.",
-        "Restore the table, or train a new model. Name a column of identifiers with `demofl data check --person`. Without one, a query "
-            + "needs `ORDER BY`."
-    );
-
-    public static readonly DiagnosticCode HeldOutRowsSeen = new(
-        "held-out-rows-seen",
-        Analyst,
-        "A site holds out other rows than when the model was trained, so its metrics can be too good. The cause is a changed table "
-            + "without stable identifiers, another filter or target, or another `test` or `seed` at that site.",
-        "Train a new model, without `start`. Ask the owners to keep a column of identifiers in their tables."
-    );
-
-    public static readonly DiagnosticCode HeldOutIgnoresPersons = new(
-        "held-out-ignores-persons",
-        Owner,
-        "Persons have several rows, but the run holds out rows and not persons, which makes its metrics too good.",
-        "Begin a new run with a `schema`, on an upgraded server."
     );
 
     public static readonly DiagnosticCode TreeBinsCrowded = new(

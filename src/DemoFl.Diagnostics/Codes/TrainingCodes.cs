@@ -28,13 +28,6 @@ internal static partial class TrainingCodes
             + " the updates."
     );
 
-    public static readonly DiagnosticCode BestByDirection = new(
-        "best-by-direction",
-        Analyst,
-        "`best-by` maximises a metric of an unknown name that falls with the loss, so the best model may be the worst one.",
-        "Set `best-by` to `min:NAME` if lower is better."
-    );
-
     public static readonly DiagnosticCode TrainingFiguresOnly = new(
         "training-figures-only",
         Analyst,
@@ -72,15 +65,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode StopAccuracyAmbiguous = new(
         "stop-accuracy-ambiguous",
         Analyst,
-        "`stop-accuracy` ended the run at an accuracy that was read as a fraction, but may be in percent.",
+        "`stop-accuracy` ended the run in its first round, at a high loss, so an accuracy that was read as a fraction may be in percent.",
         "Let the trainers report accuracy as a fraction from 0 to 1."
-    );
-
-    public static readonly DiagnosticCode TestSetChanged = new(
-        "test-set-changed",
-        Analyst,
-        "The server's test set changed at a restart or failover, so the metrics and the choice of the best model mix two sets.",
-        "Keep the same file on every server until a job ends."
     );
 
     public static readonly DiagnosticCode PartyExposed = new(
@@ -100,8 +86,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode PartyLeftOut = new(
         "party-left-out",
         Analyst,
-        "A site missed the roll call, or has a custom trainer in an exact fit, so the job's fixed parties do not include it.",
-        "Fix the cause, or count the site in `parties`, and start a new job. A custom trainer needs `on-party-lost: continue`."
+        "A site is not among the job's fixed parties, because it joined after the roll call, or missed that of a job that can do without it.",
+        "To include it, name it in `sites` and start a new job. A custom trainer needs `on-party-lost: continue`."
     );
 
     public static readonly DiagnosticCode SgdImplied = new(
@@ -132,21 +118,6 @@ internal static partial class TrainingCodes
         Analyst,
         "The target's maximum in the schema times `lr` exceeds 5, so the loss `poisson` can diverge.",
         "Set `lr` to about 0.1 divided by the mean count, or use trees."
-    );
-
-    public static readonly DiagnosticCode BuffersUndeclared = new(
-        "buffers-undeclared",
-        Analyst,
-        "The server optimiser is applied to tensors whose names suggest running statistics, which it would damage.",
-        "List the buffers in the start file with `demofl.safetensors.save(..., buffers=[...])`. An empty list means that all "
-            + "tensors are trained."
-    );
-
-    public static readonly DiagnosticCode StrategyMovesBuffers = new(
-        "strategy-moves-buffers",
-        Analyst,
-        "A strategy moves running variances beyond the parties' mean, which damages them.",
-        "Add the mean update to buffers without momentum. In Python, `round.buffers` names them."
     );
 
     public static readonly DiagnosticCode SumCorrupt = new(

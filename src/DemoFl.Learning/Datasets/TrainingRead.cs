@@ -3,7 +3,7 @@ using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
-/// <summary>A node's read of its table for a training job, with the warnings that only its owner gets.</summary>
+/// <summary>A node's read of its table for a training job, with the checks that need the job.</summary>
 /// <param name="Source">The table.</param>
 /// <param name="Run">The job's run; null if unknown.</param>
 /// <param name="Classes">The number of the model's classes.</param>
@@ -11,9 +11,13 @@ namespace DemoFl.Learning;
 internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Classes, string Start)
 {
     private const string ChangedSinceLastRun =
-        "The held-out rows have changed since the last run that may have trained the start model, so this run's metrics can be too good. "
+        "The held-out rows have changed since the last run that may have trained the start model, so this site does not evaluate it. "
         + "Train a new model. Another filter draws them anew, and so do changed rows, unless a node keeps the table's disclosure log and "
         + "knows its column of identifiers. Name that column with `demofl data check --person`. A local run keeps no split.";
+
+    private const string ChangedSinceRunBegan =
+        "The table's rows, their order or their persons have changed since this run began, so this site no longer evaluates the model, "
+        + "which may have been trained on the rows that are now held out. Begin a new run. A query keeps its order only with ORDER BY.";
 
     /// <summary>Enough to recognise a later export of a table, unless nearly all of its rows have changed.</summary>
     private const int SampleSize = 16;
@@ -21,7 +25,8 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
     /// <summary>In standard deviations. Sites differ, but hardly by this much in every row.</summary>
     private const int FarDistance = 10;
 
-    private const int NamesShown = 20;
+    /// <summary>The server shortens a long refusal, and must not lose its remedy.</summary>
+    private const int NamesShown = 3;
 
     /// <summary>The job's model, as its key names it.</summary>
     public string Model { get; init; } = "";
@@ -32,19 +37,62 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
     /// <summary>The disclosure log beside which the node stores the table's splits; null if it stores none.</summary>
     public string? SplitsBook => Source is { KeepsBook: true, Parts: 1 } ? Source.Book : null;
 
-    /// <summary>Logs the run's split. Warns and returns true if the model may have been trained on the held-out rows.</summary>
+    /// <summary>Logs the run's split. Returns true, and tells the owner why, if the model may know the held-out rows or persons.</summary>
     /// <param name="all">All examples.</param>
     /// <param name="split">Their split.</param>
     /// <param name="task">The job's columns; null if they match by position.</param>
     public bool CheckDraws(Dataset all, RowSplit split, TableTask? task)
     {
         bool evaluates = split.Test.Length > 0 && !HasEpsilon;
-        if (all.Persons is { } persons && task is { DrawsByPerson: false } && evaluates)
+        bool hasChanged = HasChangedDraws(all, split, task, evaluates);
+        if (all.Persons is not { } persons || task is not { DrawsByPerson: false } || !evaluates)
         {
-            string remedy = task.IsAgreed ? "Begin a new run, on a server of this release." : "Set schema in the job.";
-            TableRead.Warn(Source.Path, DrawLog.IgnoresPersons(persons.Column, remedy));
+            return hasChanged;
         }
 
+        string remedy = task.IsAgreed ? "Begin a new run." : "Set schema in the job.";
+        string text = $"'{persons.Column}' repeats, but this run holds out rows and not persons, so this site does not evaluate. {remedy}";
+        TableRead.Warn(Source.Path, TrainingCodes.EvaluationWithheld.Of(persons.Column, text));
+        return true;
+    }
+
+    /// <exception cref="NoAnswerException">The table numbers its classes by itself, and lacks one.</exception>
+    public void CheckClasses(Dataset all)
+    {
+        if (all.Names is { SortedClasses: > 0 and var own } && own < Classes)
+        {
+            throw new NoAnswerException(
+                $"its table lacks some of the job's {Classes} classes and numbers the rest alphabetically, unlike other sites; "
+                    + "set schema in the job, or list all classes after the table's path, as in ,classes=high/low/medium"
+            );
+        }
+    }
+
+    /// <exception cref="NoAnswerException">A column lies far from the job's example table, whose scaling the model depends on.</exception>
+    public void CheckUnits(Dataset all, TableTask task)
+    {
+        if (task.Scales is not { } scales || all.Count == 0 || Models.IsStandardized(Model))
+        {
+            return;
+        }
+
+        var rows = Enumerable.Range(0, all.Count);
+        var far = task.Schema.Inputs.Where((_, column) => rows.All(row => IsFar(row, column)));
+        string[] names = [.. far.Take(NamesShown).Select(index => $"'{task.Schema.Fields[index].Name}'")];
+        if (names is not [])
+        {
+            throw new NoAnswerException(
+                $"its values of {string.Join(", ", names)} all lie over {FarDistance} standard deviations from the mean in the job's "
+                    + "table; convert them to that table's unit, or set schema in the job if they are right"
+            );
+        }
+
+        bool IsFar(int row, int column) =>
+            Math.Abs(all.FeaturesOf(row)[column] - scales.Means[column]) * scales.Factors[column] > FarDistance;
+    }
+
+    private bool HasChangedDraws(Dataset all, RowSplit split, TableTask? task, bool evaluates)
+    {
         if (Source.Draws is not { } log || Run is not { } run)
         {
             return false;
@@ -60,13 +108,13 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
 
         if (evaluates && hasChanged)
         {
-            TableRead.Warn(Source.Path, DrawLog.Changed);
+            TableRead.Warn(Source.Path, TrainingCodes.EvaluationWithheld.Of(ChangedSinceRunBegan));
             return true;
         }
 
         if (evaluates && TrainersOfStart(log, own, all).Any(Differs))
         {
-            TableRead.Warn(Source.Path, TrainingCodes.HeldOutRowsChanged.Of(ChangedSinceLastRun));
+            TableRead.Warn(Source.Path, TrainingCodes.EvaluationWithheld.Of(ChangedSinceLastRun));
             return true;
         }
 
@@ -85,48 +133,6 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
             var notAppended = split.Test.Where(row => row < earlier.Rows);
             return earlier.Digest != own.Digest && earlier.Digest != DigestOf(all, notAppended);
         }
-    }
-
-    /// <summary>Warns if this table numbers its classes by itself, and lacks one.</summary>
-    public void CheckClasses(Dataset all)
-    {
-        if (all.Names is { SortedClasses: > 0 and var own } && own < Classes)
-        {
-            TableRead.Warn(
-                Source.Path,
-                TrainingCodes.ClassNumbersAmbiguous.Of(
-                    $"The table has {own} of the job's {Classes} classes and numbers them alphabetically, so its labels may mean other "
-                        + "classes than at other sites. List all classes in the job's order after its path, "
-                        + "as in ,classes=high/low/medium."
-                )
-            );
-        }
-    }
-
-    /// <summary>Warns of a column that lies far from the job's example table, if the model depends on that table's scaling.</summary>
-    public void CheckUnits(Dataset all, TableTask task)
-    {
-        if (task.Scales is not { } scales || all.Count == 0 || Models.IsStandardized(Model))
-        {
-            return;
-        }
-
-        var rows = Enumerable.Range(0, all.Count);
-        var far = task.Schema.Inputs.Where((_, column) => rows.All(row => IsFar(row, column)));
-        string[] names = [.. far.Take(NamesShown).Select(index => $"'{task.Schema.Fields[index].Name}'")];
-        if (names is not [])
-        {
-            TableRead.Warn(
-                Source.Path,
-                TrainingCodes.FeatureUnitsDiffer.Of(
-                    $"Every value of {string.Join(", ", names)} lies over {FarDistance} standard deviations from its column's mean "
-                        + "in the job's table. Check the units; if they are right, ask for a job with a schema."
-                )
-            );
-        }
-
-        bool IsFar(int row, int column) =>
-            Math.Abs(all.FeaturesOf(row)[column] - scales.Means[column]) * scales.Factors[column] > FarDistance;
     }
 
     private static ulong DigestOf(Dataset all, IEnumerable<int> rows) => RowSplit.DigestOf(RowSplit.HashesOf(all, rows));

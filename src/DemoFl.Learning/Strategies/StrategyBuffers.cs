@@ -1,20 +1,16 @@
 namespace DemoFl.Learning;
 
-/// <summary>Detects a strategy that applies momentum or an adaptive step to running statistics.</summary>
+/// <summary>Refuses a strategy that applies momentum or an adaptive step to running statistics.</summary>
 internal static class StrategyBuffers
 {
     private const float Tolerance = 1e-3f;
 
     /// <summary>
-    /// A warning if a variance has left the interval from its old value to the parties' mean; otherwise null. Other buffers may belong to
-    /// the strategy, as SCAFFOLD's control variate does.
+    /// Requires each variance to stay in the interval from its old value to the parties' mean. Other buffers may belong to the strategy,
+    /// as SCAFFOLD's control variate does.
     /// </summary>
-    public static Diagnostic? Warning(
-        ParameterLayout? layout,
-        ReadOnlySpan<float> before,
-        ReadOnlySpan<float> mean,
-        ReadOnlySpan<float> after
-    )
+    /// <exception cref="UnusableSumException">One has left it.</exception>
+    public static void Check(ParameterLayout? layout, ReadOnlySpan<float> before, ReadOnlySpan<float> mean, ReadOnlySpan<float> after)
     {
         foreach (var range in layout?.Buffers.Variances ?? [])
         {
@@ -25,14 +21,12 @@ internal static class StrategyBuffers
                 float high = Math.Max(before[i], averaged);
                 if (after[i] < low - (Tolerance * high) || after[i] > high + (Tolerance * high))
                 {
-                    return TrainingCodes.StrategyMovesBuffers.Of(
+                    throw UnusableSumException.Refusal(
                         "the strategy moves running statistics beyond the parties' mean, which damages them. Add the mean update to "
                             + "buffers as it is, without momentum; in Python, round.buffers names them"
                     );
                 }
             }
         }
-
-        return null;
     }
 }

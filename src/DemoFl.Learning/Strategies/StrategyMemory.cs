@@ -1,17 +1,42 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>Strategy state stored with the model. Format: entry count, (node id, weight) entries, then the strategy's own bytes.</summary>
+/// <summary>
+/// Strategy state stored with the model. The commit record has the entry count and the (node id, weight) entries. The strategy's own bytes
+/// take the place of a server optimiser's <see cref="Moments"/>, which are stored, replicated and backed up like the model.
+/// </summary>
 /// <param name="Weights">Selection weights by node.</param>
 /// <param name="Own">Opaque state of the strategy.</param>
 internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weights, ReadOnlyMemory<byte> Own)
 {
     private const int EntryLength = Hash256.Size + sizeof(double);
 
-    public static StrategyMemory Read(ReadOnlyMemory<byte> bytes)
+    /// <summary>The size of the largest <see cref="ToMoments"/>.</summary>
+    public const long MaxStoredBytes = sizeof(int) + StrategyRound.MaxMemory;
+
+    /// <summary>The layout of the stored bytes, as that many float32 words.</summary>
+    public static ParameterLayout LayoutOf(int words) => new([new TensorShape("strategy.memory", [words])]);
+
+    public static StrategyMemory Read(TrainingState state)
+    {
+        var recorded = Read(state.Beside);
+        if (state.Moments is not { } moments)
+        {
+            return recorded;
+        }
+
+        var stored = MemoryMarshal.AsBytes(moments.Values);
+        byte[] own = stored.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(stored)).ToArray();
+        GC.KeepAlive(moments);
+        return recorded with { Own = own };
+    }
+
+    /// <summary>Reads a commit record, which up to release 8 ended with the strategy's own bytes.</summary>
+    private static StrategyMemory Read(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.IsEmpty)
         {
@@ -52,9 +77,10 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
         return new StrategyMemory(round.Weights.Where(w => w.Value != 1).ToImmutableDictionary(), round.Memory);
     }
 
+    /// <summary>The weights, for the commit record.</summary>
     public byte[] ToBytes()
     {
-        byte[] bytes = new byte[sizeof(int) + (Weights.Count * EntryLength) + Own.Length];
+        byte[] bytes = new byte[sizeof(int) + (Weights.Count * EntryLength)];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, Weights.Count);
         var rest = bytes.AsSpan(sizeof(int));
         foreach (var (node, weight) in Weights.OrderBy(w => w.Key.Value))
@@ -64,8 +90,22 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             rest = rest[EntryLength..];
         }
 
-        Own.Span.CopyTo(rest);
         return bytes;
+    }
+
+    /// <summary>The length of the strategy's own bytes, then those bytes padded to a word; null if there are none.</summary>
+    public Moments? ToMoments()
+    {
+        if (Own.IsEmpty)
+        {
+            return null;
+        }
+
+        float[] words = new float[1 + ((Own.Length + sizeof(float) - 1) / sizeof(float))];
+        var stored = MemoryMarshal.AsBytes(words.AsSpan());
+        BinaryPrimitives.WriteInt32LittleEndian(stored, Own.Length);
+        Own.Span.CopyTo(stored[sizeof(int)..]);
+        return new Moments(LayoutOf(words.Length), words);
     }
 
     /// <summary>Attaches the strategy's selection weights to the next training round.</summary>

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 public sealed class StrategyRound
 {
     /// <summary>Maximum size of <see cref="Memory"/> in bytes.</summary>
-    public const int MaxMemory = 64 * 1024;
+    public const int MaxMemory = 1 << 30;
 
     /// <summary>The reason that nodes get for a strategy's error, whose own text may contain data.</summary>
     internal const string Failed = "the strategy failed; the run's warnings have its error";

@@ -83,7 +83,8 @@ public sealed class ModelShelf
         if (moments is not null)
         {
             _moments.Prepare();
-            CheckpointFile.Write(_moments.PathOf(name), MomentsLayout, () => moments.Parameters, StateFiles.MetadataOf(_job, round.Value));
+            var layout = _job.Definition.MomentsLayout(moments.Parameters.Length)!;
+            CheckpointFile.Write(_moments.PathOf(name), layout, () => moments.Parameters, StateFiles.MetadataOf(_job, round.Value));
         }
 
         _job.Definition.WriteState(PathOf(round), model, StateFiles.MetadataOf(_job, round.Value));
@@ -157,17 +158,14 @@ public sealed class ModelShelf
     }
 
     /// <summary>So many values belong to what a hash of this kind names.</summary>
-    public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Definition.LongestAnswer;
+    public int LengthOf(bool moments) => moments ? (int)(_job.Definition.MaxMomentsBytes / sizeof(float)) : _job.Definition.LongestAnswer;
 
     /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
-    internal long MaxBytesOf(bool moments) =>
-        moments && _job.Definition.MomentsLayout is { } layout ? (long)layout.Length * sizeof(float) : _job.Definition.MaxStateBytes;
+    internal long MaxBytesOf(bool moments) => moments ? _job.Definition.MaxMomentsBytes : _job.Definition.MaxStateBytes;
 
     private string Extension => _job.Definition.StateExtension;
 
     private string PathOf(Round round) => _checkpoints.PathOf(CheckpointSeries.NameOf(round.Value, Extension));
-
-    private ParameterLayout MomentsLayout => _job.Definition.MomentsLayout!;
 
     private static ModelSnapshot? Read(Func<ModelSnapshot> read, Hash256 expected)
     {

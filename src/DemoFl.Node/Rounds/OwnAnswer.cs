@@ -17,9 +17,6 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
     /// <summary>Whether the answer is independent of the data.</summary>
     public bool IsBlank => answer is BlankAnswer;
 
-    /// <inheritdoc cref="PartyAnswer.HasSeenHeldOutRows"/>
-    public bool HasSeenHeldOutRows => answer.HasSeenHeldOutRows;
-
     /// <summary>The answer's <see cref="PartyAnswer.Versions"/> as they are sent.</summary>
     public string Versions { get; } = $"{answer.Versions}";
 

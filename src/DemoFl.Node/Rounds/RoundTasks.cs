@@ -46,8 +46,7 @@ internal sealed class RoundTasks(
     public BookHead? Book => _open?.Answer?.Book;
 
     /// <summary>Whether the job's model may have been trained on rows that this party holds out.</summary>
-    public bool HasSeenHeldOutRows =>
-        _open?.Answer is { HasSeenHeldOutRows: true } || options.Trainer is TableTrainer { HasSeenHeldOutRows: true };
+    public bool HasSeenHeldOutRows => options.Trainer is TableTrainer { HasSeenHeldOutRows: true };
 
     /// <inheritdoc cref="OwnAnswer.Versions"/>
     public string Versions => _open?.Answer?.Versions ?? "";

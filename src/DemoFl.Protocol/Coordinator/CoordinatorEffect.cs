@@ -90,7 +90,11 @@ public abstract partial record CoordinatorEvent
     }
 
     /// <summary>Not enough nodes yet.</summary>
-    public sealed record WaitingForNodes(int Present, int Needed) : CoordinatorEvent;
+    public sealed record WaitingForNodes(int Present, int Needed) : CoordinatorEvent
+    {
+        /// <summary>The members that the run needs by name, and lacks.</summary>
+        internal ValueList<string> Absent { get; init; }
+    }
 
     /// <summary>Enough nodes, but in too few processes for one slot each.</summary>
     public sealed record WaitingForCandidates(int Processes, int Needed) : CoordinatorEvent
@@ -169,12 +173,6 @@ public abstract partial record CoordinatorEvent
 
     /// <summary>A round committed.</summary>
     public sealed record Committed(Round Round, int Selected, int Intersection, RoundTotals Totals, TimeSpan Took) : CoordinatorEvent;
-
-    /// <summary>
-    /// Some parties' columns are beyond what a round before training can carry, and their statistics were cut there: those columns are not standardised
-    /// as they should be.
-    /// </summary>
-    public sealed record StatisticsClipped(Round Round, TrainingStage Stage, ulong Values, double Clip) : CoordinatorEvent;
 
     /// <summary>Groups are summed no more, because one of their parties was away for too long or their rounds failed again and again; so many are left.</summary>
     public sealed record GroupsLost(ImmutableArray<NodeId> Parties, int Left) : CoordinatorEvent;

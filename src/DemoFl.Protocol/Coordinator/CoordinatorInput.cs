@@ -96,7 +96,11 @@ public abstract partial record CoordinatorInput
     }
 
     /// <summary>The host could not do what an effect asked (a sum that does not decode, sum C = 0).</summary>
-    public sealed record CommitFailed(Round Round, string Reason) : CoordinatorInput;
+    public sealed record CommitFailed(Round Round, string Reason) : CoordinatorInput
+    {
+        /// <summary>Whether the run fails for that reason, instead of repeating the round.</summary>
+        internal bool EndsRun { get; init; }
+    }
 
     /// <summary>The sum was that of a calibration or an overflow: nothing is committed, and the next round has these limits.</summary>
     public sealed record Rescaled(Round Round, ValueList<int> Limits) : CoordinatorInput

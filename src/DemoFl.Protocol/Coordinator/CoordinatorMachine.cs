@@ -42,9 +42,10 @@ public sealed class CoordinatorMachine
         _candidacy = new Candidacy(rules, _members);
         _expected = new ExpectedSites(_members);
         bool keepsRecord = rules.OnPartyLost is not null || rules.SettleAfter is not null;
-        _parties = new RunParties(rules, _members, keepsRecord ? progress.Parties : null);
+        _parties = new RunParties(rules, _members, _expected, keepsRecord ? progress.Parties : null);
         _gathering = new Gathering(
-            rules, _members, _candidacy, _parties, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
+            rules, _members, _candidacy, _parties, _expected,
+            isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         _leaders = new LeaderTerm(rules, _candidacy, progress.LastTerm);
         _tenure = new Tenure(rules, _leaders, _candidacy);
         var refusals = new LastingRefusals(rules, _members, party => _candidacy.Objects(party, _leaders.Seated));

@@ -105,6 +105,9 @@ internal sealed class CoordinatorRound
     /// <summary>Set when the round ended with new limits instead of a commit.</summary>
     public CoordinatorInput.Rescaled? Rescaled { get; private set; }
 
+    /// <summary>Whether the task has refused the sum for a reason that a repeat would not change.</summary>
+    public bool IsRefused { get; private set; }
+
     /// <summary>Whether leaders were asked for their sums, whatever became of the round afterwards.</summary>
     public bool HasBegunRelease => _closing?.Stage >= RoundStage.Releasing || _lastAttempt?.Stage >= RoundStage.Releasing;
 
@@ -280,6 +283,7 @@ internal sealed class CoordinatorRound
         if (_closing.Failure is { } failure)
         {
             HadTooFew = _closing.HasTooFew;
+            IsRefused = input is CoordinatorInput.CommitFailed { EndsRun: true } refusal && refusal.Round == Spec.Round;
             Abort(failure);
         }
     }

@@ -12,6 +12,12 @@ internal sealed class ExpectedSites(Membership members)
     /// <summary>The length of the wait if it started now; null without a limit.</summary>
     public TimeSpan? ComingWait => IsAnyMissing ? _expected!.Patience : TimeSpan.Zero;
 
+    /// <summary>The sites that are awaited without a limit.</summary>
+    public ValueList<string> Required => _expected is { Patience: null } ? _expected.Names : default;
+
+    /// <summary>Those of them that hold up the run's beginning.</summary>
+    public ValueList<string> Absent => _isOver ? default : new(Required.Except(members.Unsorted.Select(member => member.Name)));
+
     private bool IsAnyMissing =>
         !_isOver && _expected is not null && _expected.Names.Except(members.Unsorted.Select(member => member.Name)).Any();
 

@@ -4,7 +4,8 @@ namespace DemoFl.Protocol;
 /// The wait for nodes. The operator's minimum holds for the first election only, and as long as the rules have patience: who leaves for good later must not
 /// stop the run.
 /// </summary>
-internal sealed class Gathering(CoordinatorRules rules, Membership members, Candidacy candidacy, RunParties parties, bool isOver)
+internal sealed class Gathering(
+    CoordinatorRules rules, Membership members, Candidacy candidacy, RunParties parties, ExpectedSites expected, bool isOver)
 {
     private bool _isOver = isOver && !rules.GathersOnResume;
     private TimeSpan? _ends;
@@ -23,7 +24,9 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, Cand
 
     /// <summary>The event that describes the missing nodes.</summary>
     public CoordinatorEvent Lack =>
-        members.PartyCount >= Needed && !IsEnough ? candidacy.Shortage() : new CoordinatorEvent.WaitingForNodes(members.PartyCount, Needed);
+        members.PartyCount >= Needed && !IsEnough
+            ? candidacy.Shortage()
+            : new CoordinatorEvent.WaitingForNodes(members.PartyCount, Needed) { Absent = expected.Absent };
 
     private int Needed => Math.Max(parties.NeededToSettle ?? (_isOver ? 0 : rules.AwaitedNodes), Fewest);
 

@@ -211,7 +211,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     {
         Outages.Conclude(round);
         runParties.Conclude(round);
-        var tooFew = runParties.Settle(round, effects);
+        var failure = runParties.Settle(round, effects) ?? runParties.RequireEverySite(round);
         _next = runParties.Bind(_next);
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && IfSkipped is null && Backoff.IsOutage(round, Question);
@@ -240,9 +240,13 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             bool endsCall = AwaitsQuestion || (idle is not null && round.FinalRefusals.Count > 0);
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!) { EndsCall = endsCall },
                 counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted && lost is [], round.QuotedRefusals, effects);
-            if (tooFew is not null)
+            if (round.IsRefused)
             {
-                GoOnWith(tooFew);
+                GoOnWith(new NextStep.End(false, round.AbortReason!));
+            }
+            else if (failure is not null)
+            {
+                GoOnWith(failure);
             }
             else if (skip is not null && isLastAttempt)
             {

@@ -51,8 +51,7 @@ internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILog
                 job.Contents.Save(file.Round, content);
                 break;
             case LargeFileKind.Moments:
-                var layout = job.Job.Definition.MomentsLayout!;
-                job.Contents.Save(file.Round, new Moments(layout, content.Blob));
+                job.Contents.Save(file.Round, job.Job.Definition.MomentsOf(content.Blob));
                 break;
             case LargeFileKind.Sum:
                 job.Contents.SaveClosing(file.Round, content.Blob);

@@ -71,9 +71,9 @@ public sealed class Server : IAsyncDisposable
         {
             var time = clock ?? TimeProvider.System;
             settings = settings with { ExpectedNodes = job.Rules.MinimumNodes };
-            var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
-            var observers = settings.IsLocalRun ? report.And(observer) : report.And(observer, job);
+            var observers = report.And(observer, job);
+            var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, observers, listener, time);
             var returning = settings.Resume && !settings.IsLocalRun ? new ReturningParties(live, job, progress, TimeProvider.System) : null;
             return new Server(listener, folder, live, report, job.Definition.Task.HasModel, returning, report.HasSucceeded);

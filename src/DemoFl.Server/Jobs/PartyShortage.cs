@@ -29,7 +29,8 @@ internal sealed class PartyShortage
         _reasons = reasons;
         _refusals = refusals;
         _present = [.. run.Sessions.All.Where(session => session.HasData).Select(session => session.Credentials.Name)];
-        _expected = wait.Phase == CoordinatorPhase.Gathering ? [.. run.Members.Expected.Except(_present)] : [];
+        bool awaitsMembers = wait.Phase == CoordinatorPhase.Gathering || run.Members.NeedsAll;
+        _expected = awaitsMembers ? [.. run.Members.Expected.Except(_present)] : [];
         _absent = [.. (NamesSites ? job.Description.Sites : reasons.InContact).Except(_present)];
     }
 
@@ -43,7 +44,7 @@ internal sealed class PartyShortage
     public bool ExpectsReturn => _run.Members.AwaitsReturn && _expected.Any(IsAboutToJoin);
 
     /// <summary>Whether a new job has enough parties, and gives the other members a few seconds.</summary>
-    public bool IsBrief => LacksOnlyExpected && !_run.Members.AwaitsReturn && !_job.Description.NeedsAllMembers;
+    public bool IsBrief => LacksOnlyExpected && !_run.Members.AwaitsReturn && !_run.Members.NeedsAll;
 
     private bool LacksOnlyExpected => _expected is not [] && _lack is CoordinatorEvent.WaitingForNodes(var have, var need) && have >= need;
 
@@ -141,10 +142,16 @@ internal sealed class PartyShortage
             return null;
         }
 
+        if (LacksOnlyExpected && _run.Members.NeedsAll && !ExpectsSite)
+        {
+            return "to do without a member, stop the job and submit it with sites set to the others' names, or to any";
+        }
+
         bool fewerWouldDo = _present.Count >= _job.Rules.KMin && _present.Count < _job.Rules.MinimumNodes;
         if (fewerWouldDo && !NamesSites && !ExpectsSite)
         {
-            return $"start more nodes, or stop the job and submit it with parties set to {_present.Count}";
+            string fewer = _expected is not [] && _run.Members.NeedsAll ? "sites set to any and " : "";
+            return $"start more nodes, or stop the job and submit it with {fewer}parties set to {_present.Count}";
         }
 
         bool knowsOnlyTwo = _present.Count == Privacy.TwoSites.Count && awaited is [];

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
@@ -66,7 +67,10 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         }
     }
 
-    private bool NeedsAll => job.Description.NeedsAllMembers && !HasCommitted;
+    /// <summary>Whether the job begins only once every member has joined.</summary>
+    public bool NeedsAll => !HasCommitted && (job.Description.Demand == SiteDemand.All || NeedsRoster);
+
+    private bool NeedsRoster => job.Description is { Demand: SiteDemand.Listed, Sites: [] } && settings.Trust is RosterTrust;
 
     /// <summary>Institutions and resumed jobs have a wait of their own.</summary>
     private bool WaitsBriefly =>
@@ -222,7 +226,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
                 null when _awaitedApproval.ContainsKey(name) => "it still awaited its owner's approval when the job began",
                 null => online.Contains(name) ? "online, but did not join or answer in time" : "offline",
             };
-            return new AbsentMember(name, reason.TrimEnd('.'), IsIntended: false);
+            return new AbsentMember(name, reason.TrimEnd('.'), IsIntended: job.Description.Demand == SiteDemand.Any);
         }
     }
 }

@@ -10,17 +10,15 @@ namespace DemoFl.Trees;
 /// <param name="run">The run.</param>
 internal sealed class PartyDraws(OwnerTableSource source, RunId run)
 {
-    /// <summary>Whether the last call of <see cref="Of"/> has found that the run may hold out rows on which it has trained.</summary>
-    public bool HasChanged { get; private set; }
-
     /// <summary>The numbers of a new run: one for all rows of a person.</summary>
     public static ulong[] New(Persons? persons, ulong[] byRow) =>
         persons is null ? byRow : [.. Enumerable.Range(0, persons.Rows).Select(row => Mixing.Of(persons.KeyOf(row)))];
 
-    /// <summary>The numbers of this run. Warns the owner if its held-out metrics cannot be trusted.</summary>
+    /// <summary>The numbers of this run.</summary>
     /// <param name="progress">The run's state.</param>
     /// <param name="persons">The person of each row, or null.</param>
     /// <param name="byRow">The <see cref="RowIdentities"/>.</param>
+    /// <exception cref="NoAnswerException">The run could hold out rows or persons on which it has trained.</exception>
     public ulong[] Of(TreeProgress progress, Persons? persons, ulong[] byRow)
     {
         if (source.Draws is not { } log || progress.Settings is { HeldOut: 0, RowShare: >= 1 })
@@ -41,24 +39,29 @@ internal sealed class PartyDraws(OwnerTableSource source, RunId run)
             return New(persons, byRow);
         }
 
-        if (progress.Settings.HeldOut > 0 && WarningFor(begun, persons, byRow) is { } warning)
+        if (progress.Settings.HeldOut > 0 && ObjectionTo(begun, persons, byRow) is { } objection)
         {
-            TableRead.Warn(source.Path, warning);
-            HasChanged = warning.Is(TrainingCodes.HeldOutRowsChanged);
+            throw new NoAnswerException(objection);
         }
 
         return byRow;
     }
 
-    private static Diagnostic? WarningFor(RunDraws? begun, Persons? persons, ulong[] byRow)
+    private static string? ObjectionTo(RunDraws? begun, Persons? persons, ulong[] byRow)
     {
         if (persons is not null)
         {
-            return DrawLog.IgnoresPersons(persons.Column, "Begin a new run.");
+            return "its persons have several rows, but this run holds out rows and not persons; begin a new run";
         }
 
         // Another order, and appended rows that leave the others' draws alone, do no harm.
-        return begun is not null && (begun.ByPerson || begun.Digest != DigestOf(byRow.Take(begun.Rows))) ? DrawLog.Changed : null;
+        if (begun is not null && (begun.ByPerson || begun.Digest != DigestOf(byRow.Take(begun.Rows))))
+        {
+            return "its table has changed since this run began, so the trees would be evaluated on rows that they were grown on; "
+                + "restore the table, or begin a new run";
+        }
+
+        return null;
     }
 
     private static ulong DigestOf(IEnumerable<ulong> rows) => rows.Aggregate(0UL, (digest, row) => digest + row);

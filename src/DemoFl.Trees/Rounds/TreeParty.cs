@@ -24,7 +24,6 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     private TreeGrower? _grower;
 
     /// <summary>The draws of <see cref="_grower"/>.</summary>
-    private PartyDraws? _draws;
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => VectorObjection(order);
@@ -89,8 +88,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             if (_grower is null)
             {
-                _draws = new PartyDraws(source(), order.Run);
-                _grower = new TreeGrower(progress, table, Workers.All, _draws);
+                _grower = new TreeGrower(progress, table, Workers.All, new PartyDraws(source(), order.Run));
                 _read = (table with { Values = new FloatRows(1) }, disclosureLog);
             }
 
@@ -110,7 +108,6 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             Book = disclosureLog,
             Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog,
-            HasSeenHeldOutRows = _grower is not null && _draws!.HasChanged,
         };
     }
 

@@ -24,8 +24,12 @@ internal static class TreeWarnings
     /// <param name="progress">The state after the last binning round.</param>
     /// <param name="rows">The number of rows.</param>
     /// <param name="target">That round's target statistics.</param>
-    public static Diagnostic[] AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target) =>
-        Of(Origins(progress.Features, progress.Origins), TooFine(progress), NarrowTarget(progress, rows, target), RareEvents(progress));
+    /// <exception cref="UnusableSumException">The trees could not predict the target.</exception>
+    public static Diagnostic[] AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target)
+    {
+        RequireSpread(progress, rows, target);
+        return Of(Origins(progress.Features, progress.Origins), TooFine(progress), RareEvents(progress));
+    }
 
     /// <summary>The warnings of coopetitive trees after a round.</summary>
     /// <param name="before">The state before it.</param>
@@ -141,22 +145,22 @@ internal static class TreeWarnings
         }
     }
 
-    private static Diagnostic? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)
+    private static void RequireSpread(TreeProgress progress, long rows, ReadOnlySpan<long> target)
     {
         double scale = (double)(1L << progress.Units!.Bits) * rows;
         if (!progress.Task.Objective.IsRegression || target[1] <= 0)
         {
-            return null;
+            return;
         }
 
         double variance = (target[1] / scale) - Math.Pow(target[0] / scale, 2);
-        return variance < LeastVariance
-            ? TrainingCodes.TargetRounded.Of(
-                progress.Task.Target.Name,
+        if (variance < LeastVariance)
+        {
+            throw UnusableSumException.Refusal(
                 $"the target '{TextTable.Printable(progress.Task.Target.Name)}' varies too little around "
                     + $"{NumberText.Trimmed(progress.Base)} for float32, in which trees predict. Subtract a constant from it at every site"
-            )
-            : null;
+            );
+        }
     }
 
     /// <summary>The Hessian's resolution falls with the square of the row count.</summary>

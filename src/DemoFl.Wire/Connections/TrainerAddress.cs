@@ -53,7 +53,10 @@ public sealed record TrainerAddress
     public override string ToString() => InProcess?.Name ?? (_path is null ? $"http://{_uri.Authority}" : UnixPrefix + _path);
 
     /// <summary>A channel to it; nothing is sent yet.</summary>
-    public GrpcChannel Open()
+    public GrpcChannel Open() => Open(WireLimits.MaxMessageBytes);
+
+    /// <summary>The same with another limit for a message.</summary>
+    internal GrpcChannel Open(int maxMessageBytes)
     {
         var handler = new SocketsHttpHandler { UseProxy = false, EnableMultipleHttp2Connections = true };
         if (_path is not null)
@@ -63,6 +66,8 @@ public sealed record TrainerAddress
 
         var options = new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true };
         CallLimits.Set(options);
+        options.MaxReceiveMessageSize = maxMessageBytes;
+        options.MaxSendMessageSize = maxMessageBytes;
         return GrpcChannel.ForAddress(_uri, options);
     }
 

@@ -93,11 +93,13 @@ def _warn_if_shared(target: str) -> None:
 def _listen(service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None) -> Server:
     """With ``threads``, any number of calls may wait for one."""
     target = _target(address)
+    # A strategy's memory arrives in one message, and may be several times the size of the model.
+    limits = [("grpc.max_receive_message_length", -1)] if isinstance(service, StrategyService) else []
     server = grpc.server(
         futures.ThreadPoolExecutor(max_workers=threads or _THREADS, thread_name_prefix="demofl"),
         maximum_concurrent_rpcs=None if threads else _MAX_CALLS,
         # Otherwise a second trainer on the same port would silently take half of the calls.
-        options=[("grpc.so_reuseport", 0), *(_LONG_QUEUE if threads else ())])
+        options=[("grpc.so_reuseport", 0), *limits, *(_LONG_QUEUE if threads else ())])
     server.add_generic_rpc_handlers(service.handlers())
     # A socket gets its permissions from the mask at its making: a moment later would be too late.
     mask = os.umask(0o177) if target.startswith("unix:") else None

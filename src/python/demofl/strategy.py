@@ -40,7 +40,7 @@ class Round:
     likely; with 0 it is selected only if there are too few others."""
 
     memory: bytes = b""
-    """The strategy's state for the next round, at most 64 KiB. The server stores it with the model."""
+    """The strategy's state for the next round, at most 1 GiB. The server stores it with the model."""
 
     buffers: List[str] = field(default_factory=list)
     """The names of the tensors that are not trained, such as running statistics. Add their mean as it is, without momentum."""

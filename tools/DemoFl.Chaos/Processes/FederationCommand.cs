@@ -30,7 +30,7 @@ internal static class FederationCommand
     {
         IEnumerable<string> training = federation.Plan.Exact
             ? ["--trainer", federation.Trainer.Address, "--dither=none"]
-            : ["--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
+            : ["--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
         training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training;
         return
         [

@@ -13,6 +13,7 @@ internal static class QueueKeys
     public const string Purpose = "purpose";
     public const string Readers = JobKeyNames.Readers;
     public const string AllSites = "all";
+    public const string AnySites = "any";
 
     private const int MaxPurposeLength = 300;
     private const int MaxReadersLength = 1000;
@@ -30,7 +31,8 @@ internal static class QueueKeys
         QueryKey.Text(
             Sites,
             "NAME[,NAME...]",
-            "the nodes that a server admits to the job (none: any; all: it waits for every member); parties defaults to their number",
+            "the nodes that a server admits to the job and waits for (none: every site of its roster; all: also those online without "
+                + "a roster; any: enough of those present); parties defaults to the number of names",
             ','
         ) with
         {
@@ -42,7 +44,7 @@ internal static class QueueKeys
                     return (text, string.Join(',', names));
                 }
 
-                return text is QueryKey.None or AllSites ? (text, text) : null;
+                return text is QueryKey.None or AllSites or AnySites ? (text, text) : null;
             },
         },
         QueryKey.Text(Dataset, "NAME", "the dataset that each node offers by --dataset NAME=DATA (none: its --data or --trainer)") with
@@ -90,7 +92,7 @@ internal static class QueueKeys
     public static string[] SitesIn(string? text)
     {
         string[]? names = text?.Split(',', StringSplitOptions.TrimEntries);
-        if (names is null or [QueryKey.None or AllSites])
+        if (names is null or [QueryKey.None or AllSites or AnySites])
         {
             return [];
         }
@@ -134,11 +136,27 @@ internal static class QueueKeys
         job with
         {
             Sites = values.Task.SitesOf(values),
-            NeedsAllMembers = values.TextOf(Sites) == AllSites && values.Task.SitesOf(values) is [],
+            Demand = DemandOf(values),
             Dataset = values.TextOf(Dataset) ?? "",
             Purpose = values.TextOf(Purpose) ?? "",
             GatherDeadline = values.Get(GatherDeadline),
         };
+
+    private static SiteDemand DemandOf(JobValues values)
+    {
+        int named = values.Task.SitesOf(values).Length;
+        if (named > 0)
+        {
+            return values.Parties < named ? SiteDemand.Any : SiteDemand.Listed;
+        }
+
+        return values.TextOf(Sites) switch
+        {
+            AllSites => SiteDemand.All,
+            AnySites => SiteDemand.Any,
+            _ => SiteDemand.Listed,
+        };
+    }
 
     private static JsonObject TextOf(int maxLength) =>
         new()

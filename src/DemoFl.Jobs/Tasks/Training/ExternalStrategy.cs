@@ -18,7 +18,8 @@ namespace DemoFl.Jobs;
 /// <param name="deadline">Time limit per round, including waiting for the process to restart.</param>
 internal sealed class ExternalStrategy(TrainerAddress address, string model, ParameterLayout layout, TimeSpan deadline) : IStrategy
 {
-    private readonly GrpcChannel _channel = address.Open();
+    /// <summary>The strategy's memory travels in one message, beside the header's other fields.</summary>
+    private readonly GrpcChannel _channel = address.Open(StrategyRound.MaxMemory + WireLimits.MaxMessageBytes);
 
     public void Step(StrategyRound round, Span<float> model)
     {

@@ -133,7 +133,8 @@ internal partial class TablePreparation
 
     private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
 
-    /// <summary>A warning for a column whose values the model cannot tell apart, or null.</summary>
+    /// <summary>A warning for a column that the model ignores because it has one value, or null.</summary>
+    /// <exception cref="UnusableSumException">Float32 would round the column's values, or the target has only one.</exception>
     private static Diagnostic? Unresolved(Column column, double mean, double stdDev)
     {
         if (stdDev > 0 && !Rounding.ExceedsFloat(mean, stdDev))
@@ -147,8 +148,7 @@ internal partial class TablePreparation
             : "give it a \"center\" and a \"scale\" in the schema";
         if (stdDev > 0)
         {
-            var code = column.Feature is null ? TrainingCodes.TargetRounded : TrainingCodes.FeatureRounded;
-            return code.Of(column.Field.Name, $"the values of {name} lie too close together for float32, and are rounded; {remedy}");
+            throw UnusableSumException.Refusal($"the values of {name} lie too close together for float32, which rounds them; {remedy}");
         }
 
         if (column.Field.Indicator)
@@ -158,10 +158,7 @@ internal partial class TablePreparation
 
         if (column.Feature is null)
         {
-            return TrainingCodes.TargetRounded.Of(
-                column.Field.Name,
-                $"the target {name} has one value as float32; if its values lie close together, {remedy}"
-            );
+            throw UnusableSumException.Refusal($"the target {name} has one value as float32; if its values lie close together, {remedy}");
         }
 
         return TrainingCodes.FeatureConstant.Of(

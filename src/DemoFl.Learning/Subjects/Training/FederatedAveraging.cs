@@ -44,10 +44,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
         var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, layout, contributors.Shown);
         ReadOnlyMemory<byte> beside = default;
-        Diagnostic? warning = null;
-        var (next, moments, totals) = Strategy is null
-            ? Step(state, spec, sum)
-            : StepOf(Strategy, state, spec, sum, out beside, out warning);
+        var (next, moments, totals) = Strategy is null ? Step(state, spec, sum) : StepOf(Strategy, state, spec, sum, out beside);
         var clip = spec.Details is { IsExact: true }
             ? state.Clip
             : state.Clip.Next(totals.Clipped, sum.Parties, spec.Length, new ClipBounds(spec.Encoding.MinClip, spec.Encoding.MaxClip));
@@ -69,7 +66,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         {
             Clipping = clipping,
             Notice = selection.EvaluationIn(state, spec, sum.Parties, totals),
-            Diagnostics = warning is null ? found : [warning, .. found],
+            Diagnostics = found,
         };
     }
 
@@ -98,13 +95,12 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         TrainingState state,
         RoundSpec spec,
         RoundSum sum,
-        out ReadOnlyMemory<byte> beside,
-        out Diagnostic? warning
+        out ReadOnlyMemory<byte> beside
     )
     {
         var mean = Blob.Allocate(spec.Length);
         var totals = WeightedMean.Add(spec, sum, mean.Span, FixedLength, layout);
-        var earlier = StrategyMemory.Read(state.Beside);
+        var earlier = StrategyMemory.Read(state);
         var round = new StrategyRound
         {
             Round = spec.Round,
@@ -129,8 +125,13 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
             kept.CopyTo(parameters);
         });
-        warning = rules.Noise is null ? StrategyBuffers.Warning(layout, state.Parameters, mean.Span, next.Values.Span) : null;
-        beside = StrategyMemory.Of(round).ToBytes();
-        return (next, state.Moments, totals);
+        if (rules.Noise is null)
+        {
+            StrategyBuffers.Check(layout, state.Parameters, mean.Span, next.Values.Span);
+        }
+
+        var memory = StrategyMemory.Of(round);
+        beside = memory.ToBytes();
+        return (next, memory.ToMoments(), totals);
     }
 }

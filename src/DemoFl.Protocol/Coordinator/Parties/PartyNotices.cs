@@ -76,9 +76,10 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
     public void OfSeenRows(List<CoordinatorEffect> effects)
     {
         const string Text =
-            "the held-out rows of at least one site have changed, so the model may be measured on rows that it was trained on, and its "
-            + "metrics can be too good. The cause is a changed table, or another filter or target. Train a new model, without start";
-        Warn(TrainingCodes.HeldOutRowsSeen.Of(Text), effects);
+            "at least one site does not evaluate the model, which may have been trained on the rows or persons that it now holds out. "
+            + "The cause is a changed table, filter or target, or repeated persons without a schema. "
+            + "For metrics of all sites, train a new model with a schema and without start";
+        Warn(TrainingCodes.EvaluationWithheld.Of("seen rows", Text), effects);
     }
 
     /// <summary>Reports the nodes for whose sake the request does not state the fixed parties.</summary>

@@ -6,7 +6,7 @@ namespace DemoFl.Protocol;
 /// Chooses each round's parties by the run's <see cref="PartyLossPolicy"/>, and keeps the <see cref="PartyRecord"/> (promise P11). Every
 /// change is journaled before the vector or the release that depends on it.
 /// </summary>
-internal sealed class RunParties(CoordinatorRules rules, Membership members, PartyRecord? stored)
+internal sealed class RunParties(CoordinatorRules rules, Membership members, ExpectedSites expected, PartyRecord? stored)
 {
     /// <summary>A party that fails in so many roll calls in a row is left out. A refusal or a missed deadline counts for all.</summary>
     private const int RollCallAttempts = 2;
@@ -33,9 +33,12 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
 
     /// <summary>The length of that wait if it began now, with the parties that are connected.</summary>
     public TimeSpan ComingRollCallWait =>
-        NeedsRollCall && !IsSettling && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
+        MayLeaveOut && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
 
     public bool IsFixed => _record.IsFixed;
+
+    /// <summary>Whether the coming roll call does without the parties that are away for too long, or keep failing.</summary>
+    private bool MayLeaveOut => NeedsRollCall && !IsSettling && !rules.NeedsEverySite;
 
     private bool TracksExposure => rules.OnPartyLost == PartyLossPolicy.Continue && !_record.IsSampledIndividually;
 
@@ -45,6 +48,12 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         if (IsSettling)
         {
             return _names.Keys.Count(isEligible) < _settlement.Needed;
+        }
+
+        if (NeedsRollCall && rules.NeedsEverySite)
+        {
+            string[] present = [.. _names.Where(party => isEligible(party.Key)).Select(party => party.Value)];
+            return present.Length < rules.MinimumNodes || expected.Required.Except(present).Any();
         }
 
         if (!NeedsRollCall || RollCallDeadline <= now)
@@ -112,7 +121,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         if (NeedsRollCall && question is not SubjectQuestion { TakesAll: true })
         {
             var byMisses = draw.Eligible.OrderBy(MissesOf);
-            return byMisses.Where((member, index) => index < rules.KMin || MissesOf(member) < RollCallAttempts).Take(wanted);
+            int fewest = MayLeaveOut ? rules.KMin : eligible;
+            return byMisses.Where((member, index) => index < fewest || MissesOf(member) < RollCallAttempts).Take(wanted);
         }
 
         if (!TracksExposure || wanted == eligible)
@@ -216,6 +226,32 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Par
         }
 
         Fix(remaining, names, effects);
+        return null;
+    }
+
+    /// <summary>The end of the run if a site that it needs has refused the roll call for good; otherwise null.</summary>
+    public NextStep.End? RequireEverySite(CoordinatorRound round)
+    {
+        // Refusals that end the run anyway have their own wording.
+        if (!NeedsRollCall || IsSettling || MayLeaveOut || round.FinalRefusals.Count > 0)
+        {
+            return null;
+        }
+
+        foreach (var party in round.Spec.Participants)
+        {
+            if (round.AbsenceOf(party) is not (OutCause.Declined, var reason) || !round.DeclineOf(party).IsFinal)
+            {
+                continue;
+            }
+
+            bool lacksGradients = members.Find(party)?.Has(Capabilities.SgdOnly) == true && rules.Options is { IsLbfgs: true };
+            string cause = lacksGradients
+                ? "its custom trainer cannot take part in an exact fit. Set on-party-lost to continue, which then trains by SGD"
+                : $"{reason}. Fix that and resume the run";
+            return new NextStep.End(false, $"the job needs {_names[party]}, but {cause}, or set sites to the others' names or to any");
+        }
+
         return null;
     }
 

@@ -50,9 +50,9 @@ internal static class EvaluationKeys
     public static readonly JobSetting<string> BestBy = Patterned<string>(
         "best-by",
         Accuracy,
-        "accuracy, loss, NAME, min:NAME",
-        $"^({Lowest})?{Name}$",
-        "the metric that selects best.safetensors and drives patience; without min:, an error such as mae is minimised and"
+        "accuracy, loss, NAME, min:NAME, max:NAME",
+        $"^({Lowest}|max:)?{Name}$",
+        "the metric that selects best.safetensors and drives patience; without min: or max:, an error such as mae is minimised and"
             + " any other name maximised; the loss decides ties, and wherever there is no accuracy",
         text => text is Accuracy or "loss" || MetricSum.IsValidName(MetricOf(text)) ? (text, text) : null
     );
@@ -154,7 +154,7 @@ internal static class EvaluationKeys
     private static bool IsErrorName(string bestBy) =>
         MetricSum.IsValidName(bestBy) && MetricNames.DirectionOf(bestBy) == MetricDirection.Lower;
 
-    private static string MetricOf(string bestBy) => bestBy.Split(':') is ["min", var name] ? name : bestBy;
+    private static string MetricOf(string bestBy) => bestBy.Split(':') is ["min" or "max", var name] ? name : bestBy;
 
     private static (string[] Value, string Canonical)? ParseNames(string text)
     {
