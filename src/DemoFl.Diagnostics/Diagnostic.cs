@@ -36,7 +36,7 @@ public sealed record Diagnostic
         Text = text;
     }
 
-    /// <summary>A stable name, such as <c>job-input-changed</c>. The manual's reference of diagnostics explains each.</summary>
+    /// <summary>A stable name, such as <c>job-path-ambiguous</c>. The manual's reference of diagnostics explains each.</summary>
     public string Code { get; }
 
     /// <summary>Whether it is a warning or a note.</summary>

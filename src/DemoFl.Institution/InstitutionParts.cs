@@ -43,7 +43,9 @@ internal sealed class InstitutionParts : IAsyncDisposable
         _job = job with
         {
             Start = default,
-            Description = job.Description with { HasFixedMembers = true },
+
+            // The first start of the consensus needs every institution already, unless their operators have waived that.
+            Description = job.Description with { HasFixedMembers = true, Demand = Coordinator.Definitions.SiteDemand.Enough },
 
             // Only the one that coordinates would learn what came of it.
             IsJudgedByOwners = false,

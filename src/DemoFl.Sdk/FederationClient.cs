@@ -49,7 +49,7 @@ public sealed class FederationClient
                 throw new CliException("task is functions, whose calls come from a driver. Open the job with FederationClient.OpenAsync.");
             }
 
-            JobPaths.Check(job.File, set);
+            JobPaths.Warn(job.File, set);
             string[] ofLocalRuns = [ModelKeys.Partition.Key, CommonKeys.Processes.Key];
             foreach (string key in ofLocalRuns.Where(key => job[key] is not null))
             {

@@ -106,10 +106,10 @@ public sealed class ArchitectureTests
             "ComparedJob", "CoordinatorWait", "HeldOutSeen", "ISiteRecord", "JobComparison",
             "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteQueued", "SiteSet", "SiteSetKind",
             "SiteSettlement", "SitesAway", "SitesChanged", "SitesInvited",
-            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_AwaitsQuestion", "get_Away", "get_CodeTerms", "get_EndsCall",
-            "get_IsOnlyRollCall", "get_SettleAfter", "get_TooSmall", "set_Away", "set_Capabilities", "set_Code", "set_CodeTerms",
-            "set_DescribeChangedSites", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_SettleAfter", "set_Sites",
-            "set_TooSmall",
+            "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_Absent", "get_AwaitsQuestion", "get_Away", "get_CodeTerms",
+            "get_EndsCall", "get_IsOnlyRollCall", "get_SettleAfter", "get_TooSmall", "set_Away", "set_Capabilities", "set_Code",
+            "set_CodeTerms", "set_DescribeChangedSites", "set_EndsRun", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited",
+            "set_NeedsEverySite", "set_SettleAfter", "set_Sites", "set_TooSmall",
         ];
         var protocol = typeof(Protocol.CoordinatorMachine).Assembly;
 

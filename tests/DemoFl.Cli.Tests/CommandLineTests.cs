@@ -70,7 +70,8 @@ public sealed partial class CommandLineTests : FolderTests
     public async Task Invoke_ValueThatIsWrong_IsOneLine(string line, string what)
     {
         string[] args = line.Split(' ');
-        string[] folder = args[0] == "node" ? ["--keys", Folder["keys"]] : args[0] == "server" ? ["--folder", Folder["run"]] : [];
+        string[] ofNode = ["--keys", Folder["keys"], "--data", "generated"];
+        string[] folder = args[0] == "node" ? ofNode : args[0] == "server" ? ["--folder", Folder["run"]] : [];
         var (exitCode, output, error) = await ConsoleRun.InvokeAsync([.. args, .. folder]);
         Assert.Equal(ExitCode.Usage, exitCode);
         Assert.Empty(output);

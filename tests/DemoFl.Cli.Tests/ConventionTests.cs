@@ -89,15 +89,12 @@ public sealed class ConventionTests : FolderTests
     [InlineData("", true)]
     [InlineData("--data generated", false)]
     [InlineData("--trainer unix:trainer.sock", false)]
-    public void Node_WithoutData_WarnsOfSyntheticData(string line, bool warns)
+    public void Node_WithoutData_IsRefused(string line, bool isRefused)
     {
         var data = new OwnData();
         var command = new Command("node");
         data.AddTo(command);
-        List<Diagnostic> shown = [];
-        DiagnosticSink.Current = new DiagnosticSink(shown.Add);
-        data.WarnIfSynthetic(command.Parse(line));
-        Assert.Equal(warns, shown.Exists(warning => warning.Is(NodeCodes.SyntheticDataByDefault)));
+        Assert.Equal(isRefused, Record.Exception(() => data.RequireGiven(command.Parse(line))) is CliException);
     }
 
     private static IEnumerable<Command> Below(Command command) => command.Subcommands.SelectMany(c => Below(c).Prepend(c));

@@ -190,7 +190,7 @@ public sealed class SecondJobTests : FolderTests
     }
 
     [Fact]
-    public async Task ContinuedModel_AfterATableWithoutIdentifiersHasChanged_WarnsTheAnalystWithoutNamingTheSite()
+    public async Task ContinuedModel_AfterATableWithoutIdentifiersHasChanged_IsNotEvaluatedThereAndTheAnalystLearnsNoName()
     {
         await using var service = await Service.StartAsync(Folder);
         using var log = new LogBook(LogLevel.Warning);
@@ -207,7 +207,7 @@ public sealed class SecondJobTests : FolderTests
         {
             var job = TableJob("sgd");
             job.Start = earlier.Model;
-            return (await RunAsync(service, job, Three)).Diagnostics.Where(found => found.Is(TrainingCodes.HeldOutRowsSeen));
+            return (await RunAsync(service, job, Three)).Diagnostics.Where(IsOfSeenRows);
         }
     }
 
@@ -222,7 +222,10 @@ public sealed class SecondJobTests : FolderTests
 
         var second = await Federation.RunAsync(parties, job, null, null, InTime);
 
-        Assert.Contains(second.Diagnostics, found => found.Is(TrainingCodes.HeldOutRowsSeen));
+        Assert.Contains(second.Diagnostics, IsOfSeenRows);
+
+        // Only two sites still evaluate, which are too few for a figure.
+        Assert.Contains(second.Diagnostics, found => found.Is(TrainingCodes.EvaluationWithheld) && !IsOfSeenRows(found));
     }
 
     /// <summary>The slice ends during the calibration. A turn at that point would shift the round numbers, and so the seeds.</summary>
@@ -273,6 +276,8 @@ public sealed class SecondJobTests : FolderTests
         await service.Client.FollowAsync(number, null, InTime);
         return await service.Client.DownloadAsync(number);
     }
+
+    private static bool IsOfSeenRows(Diagnostic found) => found.Is(TrainingCodes.EvaluationWithheld) && found.Subject == "seen rows";
 
     private static void Approve(string request) =>
         File.WriteAllText(request, File.ReadAllText(request).Replace("Pending", "Approved", StringComparison.Ordinal));

@@ -155,11 +155,11 @@ public sealed class AdaptiveBinsTests : FolderTests
     [Theory]
     [InlineData(1e4, false)]
     [InlineData(1e9, true)]
-    public async Task Target_ThatFloat32CannotResolve_IsWarnedOf(double offset, bool warns)
+    public async Task Target_ThatFloat32CannotResolve_IsRefused(double offset, bool isRefused)
     {
         var play = Play(Unbounded, Few, Lines(900, u => u, u => offset + Band(u)));
-        await play.GrowAsync();
-        Assert.Equal(warns, play.Warnings.Contains("the target 'y' varies too little", StringComparison.Ordinal));
+        var refusal = await Record.ExceptionAsync(() => play.GrowAsync());
+        Assert.Equal(isRefused ? true : null, refusal?.Message.StartsWith("the target 'y' varies too little", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -135,13 +135,13 @@ def absent_site(random, is_broken):
     return dataclasses.replace(case, excuse=f"lacks site-{SITES} (offline)")
 
 
-def absent_member(random, is_broken):
-    """The last of the roster's sites never starts. The twin asks for all members, who are more than the job needs."""
+def large_roster(random, is_broken):
+    """The roster has more sites than the job needs, and the result must cover them all. Only the twin asks for that."""
     rows = _cohort(random)
     count = int(random.integers(SITES + 1, SITES + 3))
     rows["site"] = random.integers(0, count, len(rows))
     case = _model(random, rows, "x", parties=SITES, **({} if is_broken else {"sites": "all"}))
-    return dataclasses.replace(case, excuse=f"lacks site-{count - 1} (offline)", online=count - is_broken, members=count)
+    return dataclasses.replace(case, online=count, members=count)
 
 
 def repeated_visits(random, is_broken):
@@ -160,7 +160,7 @@ def repeated_visits(random, is_broken):
 
 KINDS = (
     matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site, repeated_visits,
-    absent_member)
+    large_roster)
 
 
 def _field_of(name, values):

@@ -140,7 +140,7 @@ internal sealed class InstitutionCommand
 
         RunPlace.MakePrivate(settings.Folder);
         _data.RequireGiven(parsed);
-        JobPaths.Check(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
+        JobPaths.Warn(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
         DiagnosticSink.Report(ServerExposure.OfFolder(folder));
         DiagnosticSink.Report(settings.BeginsWithMajority ? InstitutionNotes.OfMajorityStart(folder) : null);
         new ConsentNotices(owner, name, parsed.GetValue(_allow)!).AtOwnJob(values, job.Table is not null);

@@ -190,6 +190,11 @@ internal sealed class NodeCommand
         var events = parsed.GetValue(_json) ? new EventLines(CommandContext.Current.Output) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(_withText)) : new NodeLines(CommandContext.Current.Output);
         var data = DataOf(parsed);
+        if (named.Length == 0 && !data.IsEmpty)
+        {
+            _data.RequireGiven(parsed);
+        }
+
         using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, data, keepsBook: !parsed.GetValue(_noBook));
         var trust = _trust.Read(parsed, () => owner.Rosters, parsed.GetValue(_approveRoster));
         var outcomes = await new NodeHost(servers, parsed.GetValue(_name)!, owner, data, trust, observer)
@@ -205,11 +210,6 @@ internal sealed class NodeCommand
             OpenPage = _page.Read(parsed),
             Started = () =>
             {
-                if (named.Length == 0 && !data.IsEmpty)
-                {
-                    _data.RequireGiven(parsed);
-                }
-
                 TrustWarning.Write(trust);
                 DiagnosticSink.Report(UnusedKit(parsed));
                 if (parsed.GetValue(_withText))

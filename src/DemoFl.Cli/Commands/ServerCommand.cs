@@ -120,7 +120,7 @@ internal sealed class ServerCommand
         if (!parsed.GetValue(_localRun))
         {
             RequireNoReaders(values);
-            Hosting.Runs.JobPaths.Check(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
+            Hosting.Runs.JobPaths.Warn(parsed.GetValue(_jobPath)?.FullName, parsed.GetValue(_set)!);
         }
 
         string[]? givenKeys = parsed.GetValue(_givenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);

@@ -97,7 +97,10 @@ internal sealed record Submission(uint Number = 0, string Name = "", string Auth
 /// <summary>The sites without which a job does not begin.</summary>
 internal enum SiteDemand
 {
-    /// <summary>None in particular: any sites will do, as long as there are enough.</summary>
+    /// <summary>None, as long as there are enough. The analyst is warned of the absent ones.</summary>
+    Enough,
+
+    /// <summary>The same without a warning, because the job says that any sites will do.</summary>
     Any,
 
     /// <summary>Those that the job names, or else those of the server's roster, if it has one.</summary>

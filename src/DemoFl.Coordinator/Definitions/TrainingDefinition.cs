@@ -45,10 +45,13 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
     public override string StateExtension => CheckpointSeries.Tensors;
 
     public override long MaxMomentsBytes =>
-        job.Strategy is null ? MaxStateBytes * Moments.PerParameter(Rules.Training.Server.Method) : StrategyMemory.MaxStoredBytes;
+        Rules.Training.Server.Method == ServerMethod.None
+            ? StrategyMemory.MaxStoredBytes
+            : MaxStateBytes * Moments.PerParameter(Rules.Training.Server.Method);
 
-    public override ParameterLayout? MomentsLayout(int length) =>
-        job.Strategy is null ? Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters) : StrategyMemory.LayoutOf(length);
+    /// <remarks>A run that is resumed without its strategy still has that strategy's memory.</remarks>
+    public override ParameterLayout MomentsLayout(int length) =>
+        Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters) ?? StrategyMemory.LayoutOf(length);
 
     public override IRoundSubject CreateRounds()
     {

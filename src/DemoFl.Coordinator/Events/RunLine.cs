@@ -27,6 +27,7 @@ internal abstract partial record RunLine : EventLine
             {
                 RoundKind => new RoundCommitted(fields.Deserialize(json.ReportedRound)!),
                 EvaluatedKind => new Evaluated(fields.Deserialize(json.EvaluationRow)!),
+                ClippedScalesKind => Of(fields.Deserialize(json.Warning)!.Diagnostic ?? GeneralCodes.OfText(ClippedScalesText)),
                 _ when Records.TryGetValue(kind, out var type) && json.GetTypeInfo(type) is { } info => (RunLine)fields.Deserialize(info)!,
                 _ => new Opaque(kind, fields),
             };

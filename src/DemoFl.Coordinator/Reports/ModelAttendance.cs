@@ -59,7 +59,7 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
         return warns && missing is not []
             ? TrainingCodes.MembersAbsent.Of(
                 $"no round included {Participation.WithReasons(missing)}; to wait for every member, "
-                    + "set sites to all, or name the job's sites"
+                    + "set sites to all; to accept those that are present, set it to any"
             )
             : null;
     }

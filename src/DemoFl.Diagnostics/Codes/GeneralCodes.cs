@@ -12,6 +12,13 @@ internal static class GeneralCodes
         "Follow its text. Upgrade that program to get a specific code."
     );
 
+    public static readonly DiagnosticCode JobPathAmbiguous = new(
+        "job-path-ambiguous",
+        Analyst,
+        "A relative path in a job file names one file in the working directory and a different one beside the job file.",
+        "Write the full path, or run the command in the job file's folder."
+    );
+
     public static readonly DiagnosticCode InputChanged = new(
         "job-input-changed",
         Analyst,

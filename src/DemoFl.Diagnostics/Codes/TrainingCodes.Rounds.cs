@@ -22,7 +22,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode MembersAbsent = new(
         "members-absent",
         Analyst,
-        "A result or a model lacks sites that were in contact with a server without a roster, or joined the roster after the job began.",
+        "A result or a model lacks sites that the job did not have to wait for: the server has no roster, they became members after the "
+            + "job began, or `parties` is below the number of named `sites`.",
         "Name the job's `sites`, or set the key to `all` to wait for every site, or to `any` to accept those that are present."
     );
 

@@ -61,13 +61,6 @@ internal static partial class TrainingCodes
             + " and a `scale`."
     );
 
-    public static readonly DiagnosticCode FeatureRounded = new(
-        "feature-rounded",
-        Owner,
-        "A column's bounds lie too close together for float32, so a job with an `epsilon` rounds its values.",
-        "Give the column a `center` and a `scale` in the schema."
-    );
-
     public static readonly DiagnosticCode ImputedMedianCoarse = new(
         "imputed-median-coarse",
         Analyst,

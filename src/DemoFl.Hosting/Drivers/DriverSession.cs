@@ -206,7 +206,7 @@ internal sealed class DriverSession : IAsyncDisposable
 
     private async Task AttachAsync()
     {
-        JobPaths.Check(_options.File, _options.Set);
+        JobPaths.Warn(_options.File, _options.Set);
         if (_options.Number is { } number)
         {
             _job = await DrivenJob.AttachAsync(_connect, number, _stop.Token);

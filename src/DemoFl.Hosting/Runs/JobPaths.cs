@@ -3,30 +3,22 @@ using DemoFl.Jobs;
 
 namespace DemoFl.Hosting.Runs;
 
-/// <summary>Refuses a relative path in a job file that names different files in the working directory and beside the job file.</summary>
+/// <summary>Warns of a relative path in a job file that names different files in the working directory and beside the job file.</summary>
 internal static class JobPaths
 {
-    /// <exception cref="SettingsException">A path is ambiguous.</exception>
-    public static void Check(string? jobFile, IReadOnlyList<string> overrides)
+    public static void Warn(string? jobFile, IReadOnlyList<string> overrides)
     {
-        string? ambiguity;
         try
         {
-            ambiguity = Ambiguities(jobFile, overrides, CommandContext.Current.Folder).FirstOrDefault();
+            DiagnosticSink.Report(Ambiguities(jobFile, overrides, CommandContext.Current.Folder));
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             // The job itself reports a file or value that it needs and cannot read.
-            return;
-        }
-
-        if (ambiguity is not null)
-        {
-            throw new SettingsException(ambiguity);
         }
     }
 
-    internal static IEnumerable<string> Ambiguities(string? jobFile, IReadOnlyList<string> overrides, string workingDirectory)
+    internal static IEnumerable<Diagnostic> Ambiguities(string? jobFile, IReadOnlyList<string> overrides, string workingDirectory)
     {
         if (jobFile is null || LengthOf(jobFile) == 0)
         {
@@ -49,8 +41,11 @@ internal static class JobPaths
             string beside = Path.Combine(folder, place);
             if (used != beside && Differ(used, beside))
             {
-                yield return $"{key} can mean {used}, or the different {beside} beside the job file. "
-                    + $"To choose, write a full path, or give --set {key}=PATH.";
+                yield return GeneralCodes.JobPathAmbiguous.Of(
+                    key,
+                    $"{key} is {used}, and not the different {beside} beside the job file. "
+                        + $"To choose, write a full path, or give --set {key}=PATH."
+                );
             }
         }
     }

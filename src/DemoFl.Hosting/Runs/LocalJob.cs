@@ -31,7 +31,7 @@ internal static class LocalJob
     internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores, params string[] names)
     {
         var job = JobFile.Read(path, overrides);
-        if (job.TextOf(QueueKeys.Sites) is not null && !AddressesOnly(job, names))
+        if (job.TextOf(QueueKeys.Sites) is not (null or QueueKeys.AnySites) && !AddressesOnly(job, names))
         {
             // Local nodes stand in for the sites.
             return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores, names);

@@ -45,7 +45,7 @@ internal static class LocalParties
     /// <exception cref="SettingsException">The job is invalid.</exception>
     public static (JobValues Job, LocalParty[] Parties) Read(string? path, string[] set, string[] data, string[] trainers, string folder)
     {
-        JobPaths.Check(path, set);
+        JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
         var written = PeekAtFile(path, set);
         if (TaskRegistry.Find(written.GetValueOrDefault(TaskRegistry.Key)) is { IsDriven: true })

@@ -16,7 +16,7 @@ internal static class HostedJob
             OnPartyLost = PartyLossChoice.Of(job, progress, settings.IsLocalRun),
             Care = TenureChoice.Of(job),
             Sites = job.Description.Sites,
-            NeedsEverySite = job.Description.Demand != SiteDemand.Any,
+            NeedsEverySite = job.Description.Demand is SiteDemand.Listed or SiteDemand.All,
             InvitedSites = IdsOf(job.Description.Sites, settings.Trust),
             AuthenticatesNodes = settings.Trust.VouchesForKeys,
             RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []),

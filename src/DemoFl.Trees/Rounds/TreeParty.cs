@@ -23,8 +23,6 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     /// <summary>Holds the binned rows. The raw values are released once it exists.</summary>
     private TreeGrower? _grower;
 
-    /// <summary>The draws of <see cref="_grower"/>.</summary>
-
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => VectorObjection(order);
 

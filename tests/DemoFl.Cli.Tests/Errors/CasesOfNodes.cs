@@ -45,6 +45,8 @@ internal static class CasesOfNodes
             f => ["status", "--server", "http://127.0.0.1:1"],
         ["The proxy {proxy} cannot carry HTTP/2 without TLS to {server}. Give the server a certificate, and use https://."] =
             f => ["status", "--server", "http://hub.example:7070", "--proxy", "http://127.0.0.1:1"],
+        ["No data is given. Pass --data FILE or --trainer ADDRESS, or --data generated for synthetic images."] =
+            f => ["node", "--server", "http://127.0.0.1:1", "--keys", f["k"]],
         ["There is no policy file {file}. See `demofl node policy check --help` for an example."] =
             f => ["node", "policy", "check", f["none.yaml"]],
         ["{file}: a policy file is a list of 'key: value' lines."] =

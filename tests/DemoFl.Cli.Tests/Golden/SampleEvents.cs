@@ -50,7 +50,6 @@ internal static class SampleEvents
             new CoordinatorEvent.WaitingForRecovery([new(Round, Ada, Reason)], Took, null),
             new CoordinatorEvent.WaitingForRecovery([new(Round, Ada, Reason)], Took, 2),
             new CoordinatorEvent.Committed(Round, 5, 4, Totals, Took),
-            new CoordinatorEvent.StatisticsClipped(Round, TrainingStage.Means, 3, 4294967296),
             new CoordinatorEvent.GroupsLost([Ada, Bob], 3),
             new CoordinatorEvent.Aborted(Round, Reason),
             new CoordinatorEvent.Aborted(Round, Reason) { IsOverflow = true },

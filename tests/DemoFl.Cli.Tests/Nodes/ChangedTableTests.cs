@@ -113,10 +113,10 @@ public sealed class ChangedTableTests : FolderTests
         }
 
         var fresh = Run();
-        Assert.False(fresh.Rows.HasSeenTest || Run(fresh.Model).Rows.HasSeenTest || warnings.Has("too good"));
+        Assert.False(fresh.Rows.HasSeenTest || Run(fresh.Model).Rows.HasSeenTest || warnings.Has("does not evaluate"));
 
         var continued = Run(first.Model);
-        Assert.True(continued.Rows.HasSeenTest && warnings.Has("too good"));
+        Assert.True(continued.Rows.HasSeenTest && warnings.Has("does not evaluate"));
         Assert.True(Run(continued.Model).Rows.HasSeenTest);
         Assert.True(Run("an unknown model").Rows.HasSeenTest);
 

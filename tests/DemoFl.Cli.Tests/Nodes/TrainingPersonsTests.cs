@@ -23,7 +23,7 @@ public sealed class TrainingPersonsTests : VisitsTests
         Assert.Empty(PatientsIn(train).Intersect(PatientsIn(test)));
         Assert.Equal(PatientsIn(test), PatientsIn(job.HeldOut!));
         Assert.Equal(PatientsIn(test), PatientsIn(Load(job).Test));
-        Assert.False(warnings.Has("too good"));
+        Assert.False(warnings.Has("evaluate"));
     }
 
     [Fact]
@@ -90,14 +90,15 @@ public sealed class TrainingPersonsTests : VisitsTests
     [Theory]
     [InlineData("", true)]
     [InlineData(",classes=high/low/medium", false)]
-    public void Load_ByPositionWithoutAClass_Warns(string option, bool warns)
+    public void Load_ByPositionWithoutAClass_IsRefusedUnlessAllAreListed(string option, bool isRefused)
     {
-        using var warnings = new OwnerWarnings(Table);
         File.WriteAllText(Table, "1,2,low\n3,4,medium\n5,6,low\n");
 
-        (Source with { Spec = $"{Table},header=no{option}" }).Load(1, TermsOf(JobOf()) with { Table = null, Classes = 3 });
+        var source = Source with { Spec = $"{Table},header=no{option}" };
 
-        Assert.Equal(warns, warnings.Has("2 of the job's 3 classes"));
+        var refusal = Record.Exception(() => source.Load(1, TermsOf(JobOf()) with { Table = null, Classes = 3 }));
+
+        AssertRefusal(isRefused ? "its table lacks some of the job's 3 classes" : null, refusal);
     }
 
     [Theory]
@@ -105,16 +106,15 @@ public sealed class TrainingPersonsTests : VisitsTests
     [InlineData(1, "", "false", false)]
     [InlineData(10, ",scale=standard", "false", false)]
     [InlineData(10, "", "true", false)]
-    public void Load_InAnotherUnitThanTheJobScalesBy_Warns(int factor, string option, string standardize, bool warns)
+    public void Load_InAnotherUnitThanTheJobScalesBy_IsRefused(int factor, string option, string standardize, bool isRefused)
     {
-        using var warnings = new OwnerWarnings(Table);
         string example = Folder.Write("example.csv", Heights(1));
         var job = JobFactory.Make(JobFile.Read(null, [$"data={example}", "model=softmax", $"standardize={standardize}"]));
         File.WriteAllText(Table, Heights(factor));
 
-        (Source with { Spec = $"{Table}{option}" }).Load(1, TermsOf(job));
+        var refusal = Record.Exception(() => (Source with { Spec = $"{Table}{option}" }).Load(1, TermsOf(job)));
 
-        Assert.Equal(warns, warnings.Has("Every value of 'height', 'span' lies"));
+        AssertRefusal(isRefused ? "its values of 'height', 'span' all lie" : null, refusal);
 
         static string Heights(int unit) =>
             "age,height,span,y\n"
@@ -170,4 +170,16 @@ public sealed class TrainingPersonsTests : VisitsTests
         [.. Enumerable.Range(0, rows.Count).Select(row => rows.FeaturesOf(row)[0]).Distinct().Order()];
 
     private TrainTest Load(Relay.Job job) => Source.Load(1, TermsOf(job))[0];
+
+    private static void AssertRefusal(string? start, Exception? refusal)
+    {
+        if (start is null)
+        {
+            Assert.Null(refusal);
+        }
+        else
+        {
+            Assert.StartsWith(start, Assert.IsType<NoAnswerException>(refusal).Message, StringComparison.Ordinal);
+        }
+    }
 }

@@ -6,8 +6,6 @@ namespace DemoFl.Cli.Tests.Nodes;
 /// <summary>Trees hold out persons, and their minimum counts count them.</summary>
 public sealed class TreePersonsTests : VisitsTests
 {
-    private PartyAnswer? _lastAnswer;
-
     [Fact]
     public async Task Leaves_OfVisits_HaveTenPatientsEach()
     {
@@ -80,9 +78,8 @@ public sealed class TreePersonsTests : VisitsTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task ResumedRun_DrawsAsItBegan(bool isOfRelease4)
+    public async Task ResumedRun_OfVisits_HoldsOutWholePatientsOrIsRefused(bool isOfRelease4)
     {
-        using var warnings = new OwnerWarnings(Table);
         Write(Enumerable.Range(0, 100));
         var progress = TreeState.Of(await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=1"))).Progress;
         var source = (isOfRelease4 ? Source with { State = Folder["empty"] } : Source).TableOf(0);
@@ -90,28 +87,38 @@ public sealed class TreePersonsTests : VisitsTests
 
         // With the patient's number as the target, the held-out rows show whose they are.
         table = table with { Targets = [.. Enumerable.Range(0, 100).SelectMany(patient => Enumerable.Repeat((float)patient, Visits))] };
-        var heldOut = new TreeGrower(progress, table, Workers.All, new PartyDraws(source, default)).HeldOut(progress, 0).ToArray();
+        if (isOfRelease4)
+        {
+            Assert.Contains("holds out rows and not persons", Assert.Throws<NoAnswerException>(Grower).Message, StringComparison.Ordinal);
+            return;
+        }
+
+        var heldOut = Grower().HeldOut(progress, 0).ToArray();
 
         Assert.NotEmpty(heldOut);
-        Assert.Equal(isOfRelease4, heldOut.CountBy(row => row.Target).Any(patient => patient.Value < Visits));
-        Assert.Equal(isOfRelease4, warnings.Has("holds out rows and not persons"));
+        Assert.All(heldOut.CountBy(row => row.Target), patient => Assert.Equal(Visits, patient.Value));
+
+        TreeGrower Grower() => new(progress, table, Workers.All, new PartyDraws(source, default));
     }
 
     /// <summary>A second copy of a patient's rows changes the draws of the first.</summary>
     [Theory]
     [InlineData(5, true)]
     [InlineData(200, false)]
-    public async Task ResumedRun_WithAppendedRows_WarnsIfOtherDrawsChange(int appended, bool warns)
+    public async Task ResumedRun_WithAppendedRows_IsRefusedIfOtherDrawsChange(int appended, bool isRefused)
     {
-        using var warnings = new OwnerWarnings(Table);
         Write(Enumerable.Range(0, 200), "label");
         var state = await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=1"));
         Write(Enumerable.Range(0, 200).Append(appended), "label");
 
-        await RunAsync(JobOf("task=trees", "rounds=2", "max-depth=1"), state);
+        var refusal = await Record.ExceptionAsync(ResumeAsync);
 
-        Assert.Equal(warns, warnings.Has("since this run began"));
-        Assert.Equal(warns, _lastAnswer!.HasSeenHeldOutRows);
+        Assert.Equal(isRefused, refusal is not null);
+        Assert.Equal(isRefused, refusal is NoAnswerException && refusal.Message.Contains("restore the table", StringComparison.Ordinal));
+        Write(Enumerable.Range(0, 200), "label");
+        await ResumeAsync();
+
+        Task ResumeAsync() => RunAsync(JobOf("task=trees", "rounds=2", "max-depth=1"), state);
     }
 
     private async Task<SubjectState> RunAsync(Relay.Job job, SubjectState? state = null, int rounds = int.MaxValue, bool keepsBook = false)
@@ -121,8 +128,8 @@ public sealed class TreePersonsTests : VisitsTests
         for (; rounds > 0 && job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question }; rounds--)
         {
             var order = new SubjectOrder(default, new Round(1), question.Terms, Layout.Masked, [default], 1, default, default);
-            _lastAnswer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
-            state = job.About.Take(state, order, SumOf(order, _lastAnswer)).State;
+            var answer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
+            state = job.About.Take(state, order, SumOf(order, answer)).State;
         }
 
         return state;

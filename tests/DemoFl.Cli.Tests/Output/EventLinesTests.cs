@@ -44,16 +44,9 @@ public sealed class EventLinesTests : IDisposable
         },
         { new CoordinatorEvent.Aborted(new Round(2), "late"), """{"event":"aborted","round":2,"reason":"late"}""", "round 2 aborted: late" },
         {
-            new CoordinatorEvent.StatisticsClipped(new Round(1), TrainingStage.Means, 3, 4294967296),
-            """{"event":"statisticsClipped","round":1,"stage":"means","values":3,"clip":4294967296,"diagnostic":{"code":"scales-clipped","""
-            + "\"severity\":\"warning\",\"audience\":\"analyst\",\"subject\":\"means\","
-            + "\"text\":\"before training, 3 of the parties\\u0027 means "
-            + "of columns were clipped at 4294967296 and are wrong, "
-            + "so those columns are badly scaled. Look for columns "
-            + "beyond 4294967296, or that are 0 except for one example in a million; change their unit or leave them out.\"}}",
-            "Warning: before training, 3 of the parties' means of columns were clipped at 4294967296 and are wrong, "
-            + "so those columns are badly scaled. Look for columns "
-            + "beyond 4294967296, or that are 0 except for one example in a million; change their unit or leave them out. [scales-clipped]"
+            new CoordinatorEvent.WaitingForNodes(3, 3) { Absent = ["west"] },
+            """{"event":"waitingForNodes","present":3,"needed":3,"absent":["west"]}""",
+            "waiting for west: the job needs every member, unless sites names others or is any"
         },
         {
             new CoordinatorEvent.GroupsLost([Node], 4), $$"""{"event":"groupsLost","parties":["{{Node}}"],"left":4}""",
@@ -126,6 +119,16 @@ public sealed class EventLinesTests : IDisposable
                 "round 8 was closing when the server stopped; it waits for the sums of its 3 leaders",
             ],
             _output.ToString().TrimEnd().Split('\n'));
+    }
+
+    [Theory]
+    [InlineData("", "uncoded")]
+    [InlineData(""","diagnostic":{"code":"scales-clipped","severity":"warning","audience":"analyst","text":"badly scaled"}""", "scales-clipped")]
+    public void Parse_StoredEventOfClippedStatistics_IsStillAWarning(string diagnostic, string code)
+    {
+        var line = RunLine.Parse($$"""{"event":"statisticsClipped","round":1,"stage":"means","values":3,"clip":4294967296{{diagnostic}}}""");
+
+        Assert.Equal(code, RunLine.DiagnosticOf(line)!.Code);
     }
 
     [Fact]

@@ -66,7 +66,7 @@ public sealed class HistogramTests : FolderTests
         "lr is set, but does not apply to task histogram. Leave it out, or set another task."
     )]
     [InlineData(
-        "node --server http://127.0.0.1:1 --allow medians",
+        "node --server http://127.0.0.1:1 --data generated --allow medians",
         "--allow medians is not a known task. Choose from "
             + "cox, curves, evaluate, functions, histogram, joint-trees, regression, sealed-trees, statistics, "
             + "study, survival, table-one, trees, validate."

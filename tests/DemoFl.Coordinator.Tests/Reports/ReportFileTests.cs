@@ -32,22 +32,21 @@ public sealed class ReportFileTests : FolderTests
         Assert.Equal([1ul, 2, 3, 4], report.Rounds.Select(r => r.Round));
     }
 
-    [Theory]
-    [InlineData(1f, 0)]
-    [InlineData(2f, 1)]
-    public void Report_AfterAFailover_WarnsOfAnotherTestSet(float feature, int notices)
+    [Fact]
+    public void Report_AfterAFailover_RefusesAnotherTestSetUntilItIsRestored()
     {
         using var other = new TemporaryFolder();
         var before = new ReportFile(other.Path, Job, TimeProvider.System);
         var after = New();
         before.Tell = news => after.Take(RunReport.Parse(news.ToJson()));
         Commit(Watch(before, 1f), 1, 2);
-        Commit(Watch(after, feature), 3, 4);
+        var refusal = Assert.Throws<InvalidDataException>(() => Watch(after, 2f));
+        Commit(Watch(after, 1f), 3, 4);
         before.Flush();
         after.Flush();
 
-        Assert.Equal(notices, Read().Notices.Count);
-        Assert.All(Read().Notices, notice => Assert.Matches("differs from round 3 on", notice));
+        Assert.StartsWith("The test set in data differs", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(Read().Notices);
 
         static TestSetWatch Watch(ReportFile file, float value) => new(new(new Learning.InputShape(1, 1, 1), 2, [value], [0]), file, file);
     }

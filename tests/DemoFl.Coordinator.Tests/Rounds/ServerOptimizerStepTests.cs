@@ -21,32 +21,21 @@ public sealed class ServerOptimizerStepTests
                 Training = spec.Training with { Stage = TrainingStage.Means },
             },
             ModelSteps.StateOf(Start, moments),
-            clipped: 8
+            clipped: 0
         ).State;
         Assert.Same(moments, after.Moments);
         Assert.Equal(new ClipState(0.5, 0), after.Clip);
         Assert.Equal(Start.Zip(Delta, (w, d) => (float)(w + (double)d)), after.Parameters.ToArray());
     }
 
-    [Theory]
-    [InlineData(0, false)]
-    [InlineData(3, true)]
-    public void Take_WithClippedStatistics_SaysSo(int clipped, bool says)
+    [Fact]
+    public void Take_ClippedValues_EndTheRunOnlyInTheStatistics()
     {
-        var spec = SpecOf(default);
-        var notice = Take(
-            spec with
-            {
-                Training = spec.Training with { Stage = TrainingStage.Means },
-            },
-            ModelSteps.StateOf(Start),
-            clipped
-        ).Notice;
-        Assert.Equal(
-            says ? new Protocol.CoordinatorEvent.StatisticsClipped(spec.Round, TrainingStage.Means, 3, spec.Encoding.Clip) : null,
-            notice
-        );
-        Assert.Null(Take(spec, ModelSteps.StateOf(Start), clipped).Notice);
+        var training = SpecOf(default);
+        var means = training with { Training = training.Training with { Stage = TrainingStage.Means } };
+
+        Assert.True(Assert.Throws<UnusableSumException>(() => Take(means, ModelSteps.StateOf(Start), clipped: 3)).EndsRun);
+        Assert.Null(Take(training, ModelSteps.StateOf(Start), clipped: 3).Notice);
     }
 
     [Theory]

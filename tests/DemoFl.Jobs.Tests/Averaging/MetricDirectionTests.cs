@@ -18,24 +18,31 @@ public sealed class MetricDirectionTests
         Assert.All(names.Split(' '), name => Assert.Equal(direction, $"{MetricNames.DirectionOf(name)}"));
 
     [Theory]
-    [InlineData("mae", -1, 3, false)]
-    [InlineData("mae_reward", -1, 1, false)]
-    [InlineData("min:gap", -1, 3, false)]
-    [InlineData("gap_reward", -1, 1, false)]
-    [InlineData("recall", -1, 1, false)]
-    [InlineData("gap", 1, 3, false)]
-    [InlineData("gap", -1, 1, true)]
-    public async Task Run_MetricMovesWhileTheLossFalls_KeepsTheBestOrWarns(string bestBy, int slope, int best, bool warns)
+    [InlineData("mae", -1, 3)]
+    [InlineData("mae_reward", -1, 1)]
+    [InlineData("min:gap", -1, 3)]
+    [InlineData("max:gap", -1, 1)]
+    [InlineData("gap_reward", -1, 1)]
+    [InlineData("recall", -1, 1)]
+    [InlineData("gap", 1, 3)]
+    public async Task Run_MetricMovesWhileTheLossFalls_KeepsTheBest(string bestBy, int slope, int best)
     {
         using var folder = new TemporaryFolder();
 
         var report = await RunAsync(JobOf(bestBy, "rounds=3"), folder["run"], slope);
 
         Assert.Equal(best, Safetensors.Read(report.Best!).Values[0], 1e-4);
-        Assert.Equal(
-            warns,
-            (await File.ReadAllTextAsync(folder["run", RunReport.FileName])).Contains("best-by maximises", StringComparison.Ordinal)
-        );
+    }
+
+    [Fact]
+    public async Task Run_UnknownMetricFallsWithTheLoss_IsRefused()
+    {
+        await using var federation = await Federation.StartAsync(JobOf("gap", "rounds=3"));
+        federation.JoinAll(TrainersOf(slope: -1));
+
+        string outcome = await federation.FinishAsync(succeeded: false);
+
+        Assert.Contains("Set best-by to min:gap", outcome, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,9 +63,14 @@ public sealed class MetricDirectionTests
     private static async Task<RunReport> RunAsync(Job job, string folder, int slope)
     {
         await using var federation = await Federation.StartAsync(job, s => s with { Folder = folder, Resume = Directory.Exists(folder) });
-        federation.JoinAll(Enumerable.Range(0, 3).Select(_ => new StubTrainer(TrainAsync)));
+        federation.JoinAll(TrainersOf(slope));
         await federation.CompleteAsync();
         return RunReport.Read(Path.Combine(folder, RunReport.FileName))!;
+    }
+
+    private static IEnumerable<StubTrainer> TrainersOf(int slope)
+    {
+        return Enumerable.Range(0, 3).Select(_ => new StubTrainer(TrainAsync));
 
         Task<TrainingResult> TrainAsync(RoundSpec spec, Memory<float> model, CancellationToken cancellation)
         {

@@ -32,6 +32,31 @@ public sealed class ModelSitesTests
     }
 
     [Theory]
+    [InlineData("sites=none", 4)]
+    [InlineData("sites=any", 3)]
+    [InlineData("sites=n-0,n-1,n-2", 3)]
+    public async Task Training_ASiteOfTheRosterIsAway_WaitsForItUnlessTheJobSaysOtherwise(string sites, int parties)
+    {
+        IdentityKey[] keys = [.. Enumerable.Range(0, 4).Select(_ => IdentityKey.Create())];
+        var entries = keys.Select((key, i) => new RosterEntry($"n-{i}", key.PublicKey));
+        var trust = new RosterTrust(entries.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)));
+        var job = ExternalJob.Of(1, "parties=3", "rounds=1", sites);
+        await using var federation = await Federation.StartAsync(job, settings => settings with { Trust = trust });
+
+        federation.JoinAll(3, (options, i) => options with { Key = keys[i] });
+        if (parties == keys.Length)
+        {
+            await federation.Events.WhenAsync<CoordinatorEvent.WaitingForNodes>(waiting => waiting.Present == 3);
+            federation.Join("n-3", StubTrainer.Steady(), options => options with { Key = keys[3] });
+        }
+
+        await federation.CompleteAsync();
+
+        Assert.Equal(parties, Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Committed>()).Intersection);
+        Assert.DoesNotContain("members-absent", await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("east", "east", true, true)]
     [InlineData("harbour", "east", true, false)]
     [InlineData("east", "harbour", true, false)]

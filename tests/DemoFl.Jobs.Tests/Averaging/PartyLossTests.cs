@@ -35,9 +35,23 @@ public sealed class PartyLossTests : FolderTests
     }
 
     [Fact]
-    public async Task Wait_SiteRefusesTheRollCall_ContinuesWithoutIt()
+    public async Task Wait_SiteRefusesTheRollCall_FailsAndNamesIt()
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=2"));
+        federation.JoinAll(3);
+        var refusing = new NodePolicy(PartyRule: (_, _) => new PartyRefusal("no", "no"));
+        federation.Join("west", StubTrainer.Steady(), options => options with { Policy = refusing });
+
+        string outcome = await federation.FinishAsync(succeeded: false);
+
+        Assert.Contains("the job needs west", outcome, StringComparison.Ordinal);
+        Assert.Empty(federation.Events.All.OfType<CoordinatorEvent.Committed>());
+    }
+
+    [Fact]
+    public async Task Wait_SiteRefusesTheRollCallAndAnySitesWillDo_ContinuesWithoutIt()
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=2", "sites=any"));
         federation.JoinAll(3);
         var refusing = new NodePolicy(PartyRule: (_, _) => new PartyRefusal("no", "no"));
         federation.Join("west", StubTrainer.Steady(), options => options with { Policy = refusing });

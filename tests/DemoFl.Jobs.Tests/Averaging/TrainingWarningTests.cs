@@ -42,13 +42,27 @@ public sealed class TrainingWarningTests
         Assert.Equal(expected, JobOf("coef", buffers, "parties=4").Rules.OnPartyLost);
 
     [Theory]
-    [InlineData("bn1.var", null, "the server optimiser is applied")]
-    [InlineData("codebook.ema_size", null, "the server optimiser is applied")]
-    [InlineData("bn1.var", "[]", null)]
-    [InlineData("bn1.running_var", null, null)]
-    [InlineData("fc_mean.weight", null, null)]
-    public async Task Run_ServerOptimiser_WarnsOfUnlistedStatistics(string tensor, string? buffers, string? warning) =>
-        AssertWarning(warning, await RunAsync(JobOf(tensor, buffers, "rounds=1", "server-optimizer=adam"), _ => Moving(1)));
+    [InlineData("bn1.var", "[]")]
+    [InlineData("bn1.running_var", null)]
+    [InlineData("fc_mean.weight", null)]
+    public async Task Run_ServerOptimiserWithKnownBuffers_DoesNotWarn(string tensor, string? buffers) =>
+        Assert.Empty(await RunAsync(JobOf(tensor, buffers, "rounds=1", "server-optimizer=adam"), _ => Moving(1)));
+
+    [Theory]
+    [InlineData("bn1.var")]
+    [InlineData("codebook.ema_size")]
+    public Task Run_ServerOptimiserWithUnlistedStatistics_IsRefused(string tensor) =>
+        AssertRefusedAsync("the server optimiser would damage", JobOf(tensor, null, "rounds=1", "server-optimizer=adam"));
+
+    [Fact]
+    public Task Run_StrategyOvershootsARunningVariance_IsRefused() =>
+        AssertRefusedAsync(
+            "the strategy moves running statistics",
+            JobOf("bn.running_var", null, "rounds=1") with
+            {
+                Strategy = new Scaled(_ => 1.9f),
+            }
+        );
 
     [Theory]
     [InlineData(6, 1e6f, "the aggregation rule excluded outlier in every round")]
@@ -74,11 +88,10 @@ public sealed class TrainingWarningTests
         );
 
     [Theory]
-    [InlineData("bn.running_var", 1.9f, "the strategy moves running statistics")]
     [InlineData("bn.running_var", 0.5f, null)]
     [InlineData("weight", 1.9f, null)]
     [InlineData("weight", 0f, Unchanged)]
-    public async Task Run_Strategy_WarnsIfItOvershootsOrDiscards(string tensor, float rate, string? warning) =>
+    public async Task Run_Strategy_WarnsIfItDiscardsTheUpdates(string tensor, float rate, string? warning) =>
         AssertWarning(
             warning,
             await RunAsync(JobOf(tensor, null, "rounds=2") with { Strategy = new Scaled(_ => rate) }, _ => Moving(1, 1))
@@ -153,6 +166,17 @@ public sealed class TrainingWarningTests
         {
             Assert.StartsWith(start, Assert.Single(warnings), StringComparison.Ordinal);
         }
+    }
+
+    private static async Task AssertRefusedAsync(string reason, Job job)
+    {
+        await using var federation = await Federation.StartAsync(job);
+        federation.JoinAll(Enumerable.Range(0, 3).Select(_ => Moving(1)));
+
+        string outcome = await federation.FinishAsync(succeeded: false);
+
+        Assert.Contains(reason, outcome, StringComparison.Ordinal);
+        Assert.Empty(federation.Events.All.OfType<CoordinatorEvent.Committed>());
     }
 
     private static Job JobOf(string tensor, string? buffers, params string[] settings)

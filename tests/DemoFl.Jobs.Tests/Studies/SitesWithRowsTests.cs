@@ -150,7 +150,7 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
     {
         var job = JobFactory.Make(new Hospitals(Folder).ValuesOf("table-one sites=all"));
 
-        Assert.True(job.Description is { NeedsAllMembers: true, Sites: [] });
+        Assert.True(job.Description is { Demand: Coordinator.Definitions.SiteDemand.All, Sites: [] });
     }
 
     private Hospitals WithoutAgesAtOne(int count)

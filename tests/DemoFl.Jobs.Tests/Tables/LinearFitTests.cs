@@ -100,12 +100,12 @@ public sealed class LinearFitTests
     }
 
     [Fact]
-    public async Task Run_CustomTrainerThatCannotPrepareTheTable_IsLeftOutOfTheFit()
+    public async Task Run_CustomTrainerThatCannotPrepareTheTable_IsLeftOutIfAnySitesWillDo()
     {
         using var owners = new TableOwners(classes: 2);
         owners.Started = federation => Task.FromResult(federation.Join("own", StubTrainer.Steady()));
 
-        var report = await owners.RunAsync("parties=4");
+        var report = await owners.RunAsync("parties=4", "sites=any");
 
         PooledFit.AssertEqual(2, report.Best!);
         Assert.Contains("own is left out", File.ReadAllText(owners.ReportPath), StringComparison.Ordinal);

@@ -86,7 +86,7 @@ public sealed class StrategyTests
         Assert.Equal("the strategy failed: no luck", Reason((_, _) => throw new InvalidOperationException("no luck")));
         Assert.StartsWith("the next model is not finite in ", Reason((_, model) => model[1] = float.NaN));
         Assert.StartsWith(
-            "the strategy wants to keep 65,537 bytes",
+            "the strategy wants to keep 1,073,741,825 bytes",
             Reason((round, _) => round.Memory = new byte[StrategyRound.MaxMemory + 1]),
             StringComparison.Ordinal
         );

@@ -91,13 +91,23 @@ public sealed class UnusualColumnTests : InMemoryFolderTests
         Assert.Equal(ignored.Split(' '), SchemaFile.Ignored(schema.Fields[0]));
     }
 
-    [Theory]
-    [InlineData(1.0, "the values of 'x' lie too close together for float32")]
-    [InlineData(0.01, "the model ignores 'x', which has one value")]
-    public void Prepare_ColumnThatFloat32CannotResolve_Warns(double step, string warning) =>
+    [Fact]
+    public void Prepare_ColumnThatFloat32Rounds_IsRefusedUnlessItHasACenter()
+    {
+        string path = Table(i => $"{1e9 + i}");
+        string centered = Plain.Replace("\"name\": \"x\"", "\"name\": \"x\", \"center\": 1e9, \"scale\": 1", StringComparison.Ordinal);
+
+        var refusal = Assert.Throws<UnusableSumException>(() => Warnings(new TableTask(Parse(Plain)), path));
+
+        Assert.StartsWith("the values of 'x' lie too close together for float32", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(Warnings(new TableTask(Parse(centered)), path));
+    }
+
+    [Fact]
+    public void Prepare_ColumnWithOneValueAsFloat32_Warns() =>
         Assert.StartsWith(
-            warning,
-            Assert.Single(Warnings(new TableTask(Parse(Plain)), Table(i => $"{1e9 + (i * step)}"))),
+            "the model ignores 'x', which has one value",
+            Assert.Single(Warnings(new TableTask(Parse(Plain)), Table(i => $"{1e9 + (i * 0.01)}"))),
             StringComparison.Ordinal
         );
 
@@ -118,18 +128,17 @@ public sealed class UnusualColumnTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(1e5, false)]
-    public void Read_UnderAnEpsilon_WarnsTheOwnerOfBoundsThatFloat32CannotResolve(double width, bool warns)
+    [InlineData(1, "", true)]
+    [InlineData(1, "\"center\": 1e9, \"scale\": 1, ", false)]
+    [InlineData(1e5, "", false)]
+    public void Objection_BoundsThatFloat32CannotResolve_NeedACenter(double width, string properties, bool isRefused)
     {
-        string path = Table(i => $"{1e9 + (width * i / 90)}");
-        var warnings = new ConcurrentBag<string>();
-        var fields = Parse(Plain).Fields;
-        var task = new TableTask(new TableSchema([fields[0] with { Minimum = 1e9, Maximum = 1e9 + width }, fields[1]], "y"));
-        TableRead.Warned += warnings.Add;
-        SchemaExamples.Read(path, task, null, new TableOptions(), forPrivacy: true);
-        TableRead.Warned -= warnings.Add;
-        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: the bounds of 'x' lie", StringComparison.Ordinal)));
+        var fields = Parse(Plain.Replace("\"name\": \"x\"", $"{properties}\"name\": \"x\"", StringComparison.Ordinal)).Fields;
+        SchemaField[] bounded = [fields[0] with { Minimum = 1e9, Maximum = 1e9 + width }, fields[1] with { Minimum = 0, Maximum = 1 }];
+
+        string? objection = PublicBounds.Objection(new TableTask(new TableSchema([.. bounded], "y")));
+
+        Assert.Equal(isRefused ? true : null, objection?.StartsWith("the bounds of 'x' lie too close", StringComparison.Ordinal));
     }
 
     [Theory]

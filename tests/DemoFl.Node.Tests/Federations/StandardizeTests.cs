@@ -41,7 +41,6 @@ public sealed class StandardizeTests : IDisposable
         var reports = federation.Reports.All;
         Assert.Equal([true, true, false], reports.Select(r => double.IsNaN(r.Accuracy) && double.IsNaN(r.TrainingLoss)));
         Assert.Equal(new Round(3), federation.Server.Best!.Value.Round);
-        Assert.Empty(federation.Events.All.OfType<CoordinatorEvent.StatisticsClipped>());
         Assert.Empty(federation.Events.All.OfType<CoordinatorEvent.Refused>());
     }
 
@@ -98,15 +97,15 @@ public sealed class StandardizeTests : IDisposable
     }
 
     [Fact]
-    public async Task Run_ColumnBeyondTheClip_IsSaidLoudly()
+    public async Task Run_ColumnBeyondTheClip_IsRefused()
     {
         await using var federation = await Federation.StartAsync(RulesOf(rounds: 1), Scaled);
         federation.JoinAll(Parties.Select((_, i) => new EmbeddedTrainer($"n-{i}", WildTable.Of(100, seed: i, stretch: 1e3), _turns)));
-        await federation.CompleteAsync();
+        string outcome = await federation.FinishAsync(succeeded: false);
 
         // The last column's mean and magnitude, at every party: 1e12 and more.
-        var clipped = Assert.Single(federation.Events.All.OfType<CoordinatorEvent.StatisticsClipped>(), c => c.Stage == TrainingStage.Means);
-        Assert.Equal((8ul, StatisticsEncoding.MeansClip), (clipped.Values, clipped.Clip));
+        Assert.Contains("standardize cannot measure columns beyond 4294967296", outcome, StringComparison.Ordinal);
+        Assert.Empty(federation.Events.All.OfType<CoordinatorEvent.Committed>());
     }
 
     [Fact]

@@ -85,7 +85,7 @@ public sealed class StatisticsTests
     {
         var coordinator = new CoordinatorUnderTest(Standardizing);
         coordinator.ToCommitting();
-        var notice = new CoordinatorEvent.StatisticsClipped(new Round(1), TrainingStage.Means, 3, 4294967296);
+        var notice = new CoordinatorEvent.GroupsLost([], 3);
         var effects = coordinator.Step(new CoordinatorInput.CommitDone(
             coordinator.Spec.Round, Some.Hash("next"), CoordinatorUnderTest.Totals, new NextStep.End(true, "done")) { Notice = notice });
         var events = effects.OfType<CoordinatorEffect.Report>().Select(r => r.Event).ToArray();

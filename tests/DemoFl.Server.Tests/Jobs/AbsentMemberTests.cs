@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
 using DemoFl.Relay.Presence;
@@ -10,20 +11,21 @@ public sealed class AbsentMemberTests : FolderTests
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
     [Theory]
-    [InlineData(false, "the job waits a few seconds for the other members; harbour (offline); it continues by 2030-")]
-    [InlineData(true, "the job needs every member; harbour (offline); it waits without a deadline")]
-    public async Task Query_AMemberIsOffline_WaitsBrieflyUnlessItNeedsAll(bool needsAll, string reason)
+    [InlineData("Any", "the job waits a few seconds for the other members; harbour (offline); it continues by 2030-")]
+    [InlineData("All", "the job needs every member; harbour (offline); it waits without a deadline")]
+    [InlineData("Listed", "the job needs every member; harbour (offline); it waits without a deadline")]
+    public async Task Query_AMemberIsOffline_WaitsBrieflyUnlessItNeedsAll(string demand, string reason)
     {
         using IdentityKey north = IdentityKey.Create(),
             harbour = IdentityKey.Create();
         await using var service = await TestService.StartAsync(Folder["server"], RosterOf(north, harbour));
-        service.Adapt = job => AsQuery(job) with { Description = new() { NeedsAllMembers = needsAll } };
+        service.Adapt = job => AsQuery(job) with { Description = new() { Demand = Enum.Parse<SiteDemand>(demand) } };
         await service.SubmitAsync();
         await service.JoinAsync("north", north);
         await service.UntilAsync(1, job => job.Waiting.StartsWith(reason, StringComparison.Ordinal), Step);
 
         service.Clock.Advance(MemberWatch.Patience);
-        if (needsAll)
+        if (demand != "Any")
         {
             // Joining needs a run that is still gathering.
             await service.JoinAsync("harbour", harbour);

@@ -5,12 +5,15 @@ namespace DemoFl.Chaos.Processes;
 /// <summary>The command lines of a federation's processes.</summary>
 internal static class FederationCommand
 {
+    /// <summary>A scenario can keep sites of the roster away from the start.</summary>
+    private const string AnySites = "--set=sites=any";
+
     public static IEnumerable<string> OfServer(ProcessFederation federation, FederationIdentities identities, bool resumes)
     {
         IEnumerable<string> arguments =
         [
             "server", "--listen", federation.Plan.Listen, "--port", Text(federation.Port), "--folder", federation.RunFolder, "--key", identities.KeyFileOfServer(ProcessFederation.Server),
-            .. TrustOf(federation, identities), "--json", "--exit-with-input", .. SettingsOf(federation),
+            .. TrustOf(federation, identities), "--json", "--exit-with-input", AnySites, .. SettingsOf(federation),
         ];
         return resumes ? arguments.Append("--resume") : arguments;
     }
@@ -19,7 +22,7 @@ internal static class FederationCommand
     public static IEnumerable<string> OfServer(ProcessCluster cluster, FederationIdentities identities, string name) =>
     [
         "server", "--cluster", cluster.PeersFileOf(name), "--cluster-port", "0", "--listen", cluster.Plan.Listen, "--port", "0", "--folder", cluster.RunFolderOf(name),
-        "--key", identities.KeyFileOfServer(name), .. TrustOf(cluster, identities), "--json", "--exit-with-input", .. SettingsOf(cluster),
+        "--key", identities.KeyFileOfServer(name), .. TrustOf(cluster, identities), "--json", "--exit-with-input", AnySites, .. SettingsOf(cluster),
     ];
 
     /// <param name="federation">Whose node.</param>

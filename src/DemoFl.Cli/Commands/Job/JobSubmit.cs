@@ -87,7 +87,7 @@ internal sealed class JobSubmit
         // Read here first: what is wrong is named by this machine's file and line.
         var file = parsed.GetValue(_jobPath);
         var values = JobFile.Read(file?.FullName, parsed.GetValue(_forTrainers) ? JobBundle.WithExternalModel(file?.FullName, set) : set);
-        Hosting.Runs.JobPaths.Check(file?.FullName, set);
+        Hosting.Runs.JobPaths.Warn(file?.FullName, set);
         string name = parsed.GetValue(_name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
         bool runsCode = parsed.GetValue(_sampleData) is not null || (values.Task.IsDriven && CodeKey.IsSetIn(values.Texts));
         var settings = _code.Read(parsed, runsCode, _sampleData.Name);

@@ -94,7 +94,7 @@ internal sealed class QueryOptions(string task)
     private static JobValues Read(string? path, string[] set)
     {
         var values = JobFile.Read(path, set);
-        Hosting.Runs.JobPaths.Check(path, set);
+        Hosting.Runs.JobPaths.Warn(path, set);
         return values;
     }
 

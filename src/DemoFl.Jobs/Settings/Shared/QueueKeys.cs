@@ -147,7 +147,7 @@ internal static class QueueKeys
         int named = values.Task.SitesOf(values).Length;
         if (named > 0)
         {
-            return values.Parties < named ? SiteDemand.Any : SiteDemand.Listed;
+            return values.Parties < named ? SiteDemand.Enough : SiteDemand.Listed;
         }
 
         return values.TextOf(Sites) switch

@@ -34,6 +34,13 @@ public static class PublicBounds
                 + "add \"constraints\": {\"minimum\": ..., \"maximum\": ...} with public values";
         }
 
+        var features = ScaledInputs(task).Select(input => fields[input.Item.Field]).Where(IsBounded);
+        if (features.FirstOrDefault(field => Rounding.ExceedsFloat(MidpointOf(field), HalfRangeOf(field))) is { } narrow)
+        {
+            return $"the bounds of '{narrow.Name}' lie too close together for float32, which rounds its values; "
+                + "give it a \"center\" and a \"scale\" in the schema";
+        }
+
         if (task.Schema.Inputs.Select(i => fields[i]).FirstOrDefault(f => f.Fill != FillIn.Usual) is { } filled)
         {
             return $"column '{filled.Name}' is imputed from the data, which differential privacy does not cover; "
@@ -118,17 +125,6 @@ public static class PublicBounds
         {
             var field = task.Schema.Fields[input.Field];
             Check(field, row => rows.FeaturesOf(row)[feature]);
-            if (IsBounded(field) && Rounding.ExceedsFloat(MidpointOf(field), HalfRangeOf(field)))
-            {
-                TableRead.Warn(
-                    path,
-                    TrainingCodes.FeatureRounded.Of(
-                        field.Name,
-                        $"the bounds of '{field.Name}' lie too close together for float32, so its values are rounded. "
-                            + "Give it a \"center\" and a \"scale\" in the schema."
-                    )
-                );
-            }
         }
 
         foreach (var (feature, input) in task.Inputs.All.Index().Where(i => HasFixedScale(task, i.Item)))

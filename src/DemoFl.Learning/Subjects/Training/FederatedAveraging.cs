@@ -79,7 +79,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         {
             return (
                 ModelStep.Apply(state, layout, parameters => totals = WeightedMean.Add(spec, sum, parameters, FixedLength, layout)),
-                state.Moments,
+                null,
                 totals
             );
         }
