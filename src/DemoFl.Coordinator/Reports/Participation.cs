@@ -88,7 +88,8 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         result.Details[NotAskedField] = JsonSerializer.SerializeToNode(NotAsked, ParticipationJson.Default.AbsentMemberArray);
         string note = $"Sites asked: {Listed(Asked)}.{(NotAsked is [] ? "" : $" Not asked: {WithReasons(NotAsked)}.")}";
         var missing = Array.FindAll(NotAsked, member => !member.IsIntended);
-        string warning = $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all; or else to names or any.";
+        string warning =
+            $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all. To accept fewer, set it to any.";
         var leftOut = NotAsked.Where(member => member.Cause is not null);
         Diagnostic[] settled = [.. leftOut.Select(member => SiteSettlement.WarningOf(member.Name, member.Reason))];
         return result.With(missing is [] ? settled : [.. settled, TrainingCodes.MembersAbsent.Of(warning)], note);

@@ -44,7 +44,7 @@ public sealed class EventLinesTests : IDisposable
         },
         { new CoordinatorEvent.Aborted(new Round(2), "late"), """{"event":"aborted","round":2,"reason":"late"}""", "round 2 aborted: late" },
         {
-            new CoordinatorEvent.WaitingForNodes(3, 3) { Absent = ["west"] },
+            new CoordinatorEvent.WaitingForNodes(3, 3) { Absent = new(["west"]) },
             """{"event":"waitingForNodes","present":3,"needed":3,"absent":["west"]}""",
             "waiting for west: the job needs every member, unless sites names others or is any"
         },

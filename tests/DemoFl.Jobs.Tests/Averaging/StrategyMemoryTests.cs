@@ -9,6 +9,8 @@ public sealed class StrategyMemoryTests : FolderTests
     /// <summary>Above gRPC's default limit for a message, and no multiple of a float's size.</summary>
     private const int MemoryBytes = (5 << 20) + 1;
 
+    private readonly Job _job = ExternalJob.Of(1);
+
     /// <summary>The expected weights are those of PyTorch's SGD with lr 1 and momentum 0.9, for a gradient of -1.</summary>
     [Theory]
     [InlineData(true, 5.61)]
@@ -23,7 +25,7 @@ public sealed class StrategyMemoryTests : FolderTests
     private async Task<float> RunAsync(int rounds, IStrategy? strategy)
     {
         string folder = Folder["run"];
-        var job = ExternalJob.Of(1, $"rounds={rounds}") with { Strategy = strategy };
+        var job = _job with { Strategy = strategy, Rules = _job.Rules with { Rounds = rounds } };
         await using var federation = await Federation.StartAsync(job, s => s with { Folder = folder, Resume = Directory.Exists(folder) });
         federation.JoinAll(Enumerable.Range(0, 3).Select(_ => StubTrainer.Moving((_, _) => 1, 10)));
         await federation.CompleteAsync();

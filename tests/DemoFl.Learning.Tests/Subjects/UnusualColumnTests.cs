@@ -100,7 +100,7 @@ public sealed class UnusualColumnTests : InMemoryFolderTests
         var refusal = Assert.Throws<UnusableSumException>(() => Warnings(new TableTask(Parse(Plain)), path));
 
         Assert.StartsWith("the values of 'x' lie too close together for float32", refusal.Message, StringComparison.Ordinal);
-        Assert.Empty(Warnings(new TableTask(Parse(centered)), path));
+        Assert.Empty(Warnings(new TableTask(Parse(centered).ForModels()), path));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class UnusualColumnTests : InMemoryFolderTests
         var fields = Parse(Plain.Replace("\"name\": \"x\"", $"{properties}\"name\": \"x\"", StringComparison.Ordinal)).Fields;
         SchemaField[] bounded = [fields[0] with { Minimum = 1e9, Maximum = 1e9 + width }, fields[1] with { Minimum = 0, Maximum = 1 }];
 
-        string? objection = PublicBounds.Objection(new TableTask(new TableSchema([.. bounded], "y")));
+        string? objection = PublicBounds.Objection(new TableTask(new TableSchema([.. bounded], "y").ForModels()));
 
         Assert.Equal(isRefused ? true : null, objection?.StartsWith("the bounds of 'x' lie too close", StringComparison.Ordinal));
     }
