@@ -47,7 +47,7 @@ public sealed class MembershipTests : FolderTests
     {
         var first = Sign(null, [.. Founders, "dave"]);
         await using var federation = await StartAsync(first, first);
-        var running = federation.RunAsync(1, $"{Endless} tenure=100000");
+        var running = federation.RunAsync(1, $"{Endless} tenure=100000 sites=any");
         await UntilAsync(() => federation.Current.Run?.Rounds.Committed > 0);
         Start(federation, "dave", Signed("dave", first));
         await UntilAsync(() => federation.Current.StatusFor(caller: null).NodesKeyed == 4);

@@ -8,12 +8,16 @@ namespace DemoFl.Relay.Tests.Jobs;
 /// <summary>A query that one site could answer, in a federation of north and harbour.</summary>
 public sealed class AbsentMemberTests : FolderTests
 {
+    private const string NeedsAll =
+        "the job needs every member; harbour (offline); to do without a member, stop the job and submit it with sites set to the others' "
+        + "names, or to any; it waits without a deadline";
+
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
     [Theory]
     [InlineData("Any", "the job waits a few seconds for the other members; harbour (offline); it continues by 2030-")]
-    [InlineData("All", "the job needs every member; harbour (offline); it waits without a deadline")]
-    [InlineData("Listed", "the job needs every member; harbour (offline); it waits without a deadline")]
+    [InlineData("All", NeedsAll)]
+    [InlineData("Listed", NeedsAll)]
     public async Task Query_AMemberIsOffline_WaitsBrieflyUnlessItNeedsAll(string demand, string reason)
     {
         using IdentityKey north = IdentityKey.Create(),
