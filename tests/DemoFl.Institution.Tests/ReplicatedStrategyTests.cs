@@ -1,3 +1,4 @@
+using DemoFl.Institution.Tests.Servers;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
