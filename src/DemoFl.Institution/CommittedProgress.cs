@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
 using DemoFl.Mesh.Models;
 using DemoFl.Sharing;
 using DemoFl.V1;

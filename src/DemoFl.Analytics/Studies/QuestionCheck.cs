@@ -1,6 +1,3 @@
-using DemoFl.Tables;
-using DemoFl.Tables.Expressions;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>

@@ -68,7 +68,7 @@ test_that("the sites' exports lose the values of an open missing range, as the f
   expect_equal(result$tables$numbers$mean, mean(21:58))
 })
 
-test_that("in the C locale, models of such columns equal R's, and a frame with another order gives a warning", {
+test_that("in the C locale, models of such columns equal R's, and a frame with another order is refused", {
   pooled <- do.call(rbind, lapply(sites, function(frame) list2DF(lapply(frame, function(x) if (is.factor(x)) x else c(unclass(x))))))
   pooled$sex <- factor(pooled$sex, 1:2)
   pooled$age[pooled$age > 990] <- NA
@@ -91,10 +91,12 @@ test_that("in the C locale, models of such columns equal R's, and a frame with a
       task = "regression", formula = formula_of("mass ~ `gr\u00f6\u00dfe` + ville + `\u00e9lev\u00e9`"),
       derive = stats::setNames(list(formula_of("~ `gr\u00f6\u00dfe` > 170")), "\u00e9lev\u00e9")
     ),
-    other = list(task = "regression", formula = mass ~ usual + I(state == "dead") + relevel(group, 2) + as.numeric(rank))
+    other = list(task = "regression", formula = mass ~ I(state == "dead") + as.numeric(rank))
   )))
   expect_equal(coef(study, "logistic", names = "R"), coef(logistic), tolerance = 1e-7)
-  expect_equal(study$diagnostics$subject[study$diagnostics$code == "factor-order-differs"], c("group", "usual"))
+  ask <- function(formula) suppressWarnings(rehearse(reordered, task = "regression", formula = formula, schema = schema, progress = FALSE))
+  expect_error(ask(mass ~ usual), "The factor 'usual' has the levels yes, no", class = "demofl_error")
+  expect_error(ask(mass ~ relevel(group, 2)), "counts the positions of 'group'", class = "demofl_error")
 
   fit <- study$questions$linear
   expect_identical(names(coef(fit, names = "R")), c("(Intercept)", "gr\u00f6\u00dfe", "villel'\u00eele", "\u00e9lev\u00e9TRUE"))
