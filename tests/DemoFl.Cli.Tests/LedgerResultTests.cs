@@ -176,7 +176,10 @@ public sealed class LedgerResultTests : FolderTests
         File.WriteAllText(mark, "{\"blocks\":");
 
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync("ledger", "verify", Folder["run"]);
-        Assert.Equal((ExitCode.Failed, $"{mark} is truncated or corrupt. Restore it, or delete it and resume the run.\n"), (exitCode, error));
+        Assert.Equal(
+            (ExitCode.Failed, $"{mark} is truncated or corrupt. Restore it, or delete it and resume the run.\n"),
+            (exitCode, error)
+        );
 
         File.Delete(mark);
         await RunAsync("rounds=3", hasHeader: true, "--resume");

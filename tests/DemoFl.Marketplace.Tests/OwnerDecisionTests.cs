@@ -23,7 +23,11 @@ public sealed class OwnerDecisionTests
 
         // Only a person overrules it, and that decision is final.
         await owner.AgreeAsync(sale, default);
-        Assert.Contains("cannot be declined", Assert.Throws<InvalidDataException>(() => owner.Decline(sale)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "cannot be declined",
+            Assert.Throws<InvalidDataException>(() => owner.Decline(sale)).Message,
+            StringComparison.Ordinal
+        );
         Assert.Equal(RequestState.Initiated, owner.Owner.StateOf(owner.Known(sale)).State);
     }
 

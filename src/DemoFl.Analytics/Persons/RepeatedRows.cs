@@ -30,7 +30,9 @@ internal static class RepeatedRows
             return study;
         }
 
-        string counts = study.Counts.Persons is { } persons ? $"({study.Counts.Rows:N0} rows of {persons:N0} persons)" : "in a site's table";
+        string counts = study.Counts.Persons is { } persons
+            ? $"({study.Counts.Rows:N0} rows of {persons:N0} persons)"
+            : "in a site's table";
         string finding = $"persons have several rows {counts}";
         if (study.State.Question.IndependentRows)
         {

@@ -47,7 +47,8 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
         return arrangements - (trials * Entropy(proportion));
     }
 
-    private static double Entropy(double proportion) => -(proportion * Math.Log(proportion)) - ((1 - proportion) * Math.Log(1 - proportion));
+    private static double Entropy(double proportion) =>
+        -(proportion * Math.Log(proportion)) - ((1 - proportion) * Math.Log(1 - proportion));
 
     /// <summary>The mean over the trials, less the deviance that even the proportion itself would have.</summary>
     private static RowFit OfProportion(double target, double effects)

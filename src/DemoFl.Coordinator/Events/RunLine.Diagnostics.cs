@@ -10,7 +10,8 @@ internal abstract partial record RunLine
     /// <summary>A warning with an event of its own, which event logs up to release 8 can contain.</summary>
     private const string ClippedScalesKind = "statisticsClipped";
 
-    private const string ClippedScalesText = "before training, the parties' statistics of some columns were clipped, so they are badly scaled";
+    private const string ClippedScalesText =
+        "before training, the parties' statistics of some columns were clipped, so they are badly scaled";
 
     /// <summary>The event <c>warning</c> or <c>note</c>.</summary>
     public static RunLine Of(Diagnostic diagnostic)

@@ -151,7 +151,8 @@ internal sealed class SampleFunctions : IAsyncDisposable
     {
         var run = new SampleRun(request.Function, IsReleased: false, request.Arguments);
         var mark = Marks?.First(known => known.Name == run.Function);
-        if (_table is null || mark is null || !SampleChecks.HasSums(mark) || _unchecked.Contains(run.Function) || !_checks!.IsDue(run))
+        bool isCheckable = _table is not null && !_unchecked.Contains(run.Function);
+        if (!isCheckable || mark is null || !SampleChecks.HasSums(mark) || !_checks!.IsDue(run))
         {
             return;
         }

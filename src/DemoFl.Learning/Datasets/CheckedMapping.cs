@@ -47,7 +47,8 @@ internal static class CheckedMapping
                     + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
             )
             {
-                Told = "its table was checked with a mapping, but its node runs without it; its owner must restart the node with the mapping",
+                Told =
+                    "its table was checked with a mapping, but its node runs without it; its owner must restart the node with the mapping",
                 IsIndependentOfRows = true,
             };
         }

@@ -33,7 +33,12 @@ internal sealed class BuyerSide
 
     /// <summary>Orders a model. Key generation takes a few seconds.</summary>
     /// <exception cref="InvalidDataException">The order is invalid, or the market rejects it.</exception>
-    public async Task<string> OrderAsync(ModelRequest draft, bool needsOldOwners, IReadOnlyList<string> ownersDifferIn, CancellationToken stop)
+    public async Task<string> OrderAsync(
+        ModelRequest draft,
+        bool needsOldOwners,
+        IReadOnlyList<string> ownersDifferIn,
+        CancellationToken stop
+    )
     {
         draft = draft with
         {

@@ -93,7 +93,8 @@ internal sealed class ColumnDifferences
     private static IEnumerable<Difference> OfScales(SchemaField field, OwnerScale[] owners)
     {
         // A constant is listed with the scale 1. If no two owners have the same, it may describe the site, like its number of beds.
-        bool mayDescribeSites = owners.All(own => own.Usual.Spread == 1) && owners.DistinctBy(own => own.Usual).Count() == owners.Length;
+        bool areConstant = owners.All(own => own.Usual.Spread == 1);
+        bool mayDescribeSites = areConstant && owners.DistinctBy(own => own.Usual).Count() == owners.Length;
         foreach (var (low, high) in owners.SelectMany(_ => owners, (one, other) => (one, other)))
         {
             double distance = (high.Usual.Centre - low.Usual.Centre) / (low.Usual.Spread + high.Usual.Spread);
@@ -116,7 +117,8 @@ internal sealed class ColumnDifferences
     /// <summary>Two categories are known to be distinct if some owner lists both. Any other two may be spellings of one.</summary>
     private static IEnumerable<Difference> OfCategories(SchemaField merged, OwnerCategories[] owners)
     {
-        var lists = owners.Select(own => (own.Owner, Indices: IndicesOf(own))).DistinctBy(own => string.Join(',', own.Indices)).ToArray();
+        var indexed = owners.Select(own => (own.Owner, Indices: IndicesOf(own)));
+        var lists = indexed.DistinctBy(own => string.Join(',', own.Indices)).ToArray();
         for (int i = 0; i < lists.Length; i++)
         {
             var one = lists[i];
@@ -124,7 +126,8 @@ internal sealed class ColumnDifferences
             {
                 int[] onlyOne = [.. one.Indices.Except(other.Indices)];
                 int[] onlyOther = [.. other.Indices.Except(one.Indices)];
-                var doubtful = onlyOne.SelectMany(_ => onlyOther, (a, b) => (a, b)).Where(pair => !AreDistinct(pair.a, pair.b));
+                var pairs = onlyOne.SelectMany(_ => onlyOther, (a, b) => (a, b));
+                var doubtful = pairs.Where(pair => !AreDistinct(pair.a, pair.b));
                 if (!doubtful.Any())
                 {
                     continue;
@@ -140,7 +143,7 @@ internal sealed class ColumnDifferences
 
         SortedSet<int> IndicesOf(OwnerCategories own) =>
             [.. own.Categories.Select(category => ColumnMerge.IndexOf(merged, category)).Where(index => index >= 0)];
-        bool AreDistinct(int a, int b) => Array.Exists(lists, own => own.Indices.Contains(a) && own.Indices.Contains(b));
+        bool AreDistinct(int a, int b) => Array.Exists(lists, own => own.Indices.IsSupersetOf([a, b]));
         string Shown(int[] indices)
         {
             string first = string.Join(", ", indices.Take(CategoriesShown).Select(index => $"'{merged.Levels[index]}'"));

@@ -58,10 +58,16 @@ internal static class ColumnMerge
     }
 
     /// <summary>Whether a field's values mean no and yes. A schema may also declare a boolean such as female and male.</summary>
-    private static bool IsAnswer(SchemaField field) =>
-        field.Type == FieldType.YesNo
-        && Synonyms.OfAnswer(field.Levels[0]) is "no" or "0" or "negative" or "absent"
-        && Synonyms.OfAnswer(field.Levels[1]) is "yes" or "1" or "positive" or "present";
+    private static bool IsAnswer(SchemaField field)
+    {
+        if (field.Type != FieldType.YesNo)
+        {
+            return false;
+        }
+
+        bool beginsWithNo = Synonyms.OfAnswer(field.Levels[0]) is "no" or "0" or "negative" or "absent";
+        return beginsWithNo && Synonyms.OfAnswer(field.Levels[1]) is "yes" or "1" or "positive" or "present";
+    }
 
     /// <summary>All owners' spellings of no and yes; null if one text has both meanings.</summary>
     private static FieldNotation? NotationOfAnswers(IReadOnlyList<SchemaField> same)

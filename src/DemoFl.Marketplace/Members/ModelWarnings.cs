@@ -28,7 +28,11 @@ internal static class ModelWarnings
         var listings = order.Listings ?? [];
         var consents = sale.Agreed?.Consents.Values ?? sale.Consents;
         var differences = new ColumnDifferences(new(listings), sale.Columns, order.OwnersDifferIn ?? []);
-        List<Diagnostic?> warnings = [.. differences.Warnings(includesEvident: true), OfDroppedRows(listings, consents, sale.Request.Sample)];
+        List<Diagnostic?> warnings =
+        [
+            .. differences.Warnings(includesEvident: true),
+            OfDroppedRows(listings, consents, sale.Request.Sample),
+        ];
 
         // Under the first contract, the first error is that of random weights.
         if (sale is { Request.HasGuarantees: true, Agreed: { } terms, Facts.Found: { } found })

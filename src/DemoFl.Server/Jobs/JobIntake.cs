@@ -100,7 +100,8 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         }
 
         // A client repeats a submission whose answer was lost. Its job may have spent rounds since.
-        bool isQueued = request.Request.Length > 0 && store.All.Any(j => j.Request == request.Request && j.Author == caller.Name);
+        var ownJobs = store.All.Where(stored => stored.Author == caller.Name);
+        bool isQueued = request.Request.Length > 0 && ownJobs.Any(stored => stored.Request == request.Request);
         if (!isQueued && ProjectRounds.ObjectionTo(job, Presence) is { } shortage)
         {
             throw new JobRefusedException(shortage);

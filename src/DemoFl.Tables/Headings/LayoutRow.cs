@@ -12,7 +12,8 @@ internal static partial class LayoutRow
     /// <summary>Whether a row is layout wherever it stands. A row of single dashes may be negative findings.</summary>
     public static bool Is(Row row)
     {
-        if (FirstText(row) is not [var first, ..] text || !Starts.Contains(first) || char.IsAsciiDigit((char)text[^1]))
+        var text = FirstText(row);
+        if (text.IsEmpty || !Starts.Contains(text[0]) || char.IsAsciiDigit((char)text[^1]))
         {
             return false;
         }
@@ -47,8 +48,11 @@ internal static partial class LayoutRow
         return [];
     }
 
-    private static string[] TextsOf(Row row) =>
-        [.. Enumerable.Range(0, row.Count).Select(i => FormulaGuard.Unguarded(CellText.Of(row[i]))).Where(text => text.Length > 0)];
+    private static string[] TextsOf(Row row)
+    {
+        var texts = Enumerable.Range(0, row.Count).Select(i => CellText.Of(row[i]));
+        return [.. texts.Select(FormulaGuard.Unguarded).Where(text => text.Length > 0)];
+    }
 
     private static bool AreStrokes(string[] cells) => cells.All(Strokes().IsMatch);
 

@@ -95,7 +95,8 @@ internal static class UnusableCells
             return false;
         }
 
-        long unknown = all.Others + all.WithRare.Where(misfit => misfit.Field.Name == misfits[0].Field.Name).Sum(misfit => misfit.Count);
+        string column = misfits[0].Field.Name;
+        long unknown = all.Others + all.WithRare.Where(misfit => misfit.Field.Name == column).Sum(misfit => misfit.Count);
         return IsWithin(misfits.Max(misfit => misfit.Count), LargestRareShare) && IsWithin(unknown, MisfitList.RareCategories);
 
         bool IsWithin(long count, double share) => count < FieldDraft.LeastRows || count <= share * all.CountRows();

@@ -102,11 +102,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
             }
         }
 
-        return new ExactAnswer(answer)
-        {
-            Book = disclosureLog,
-            Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog,
-        };
+        return new ExactAnswer(answer) { Book = disclosureLog, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
     }
 
     /// <summary>Parses new log records, or starts over if the log is of another run or an earlier backup.</summary>

@@ -238,7 +238,8 @@ def needs_state_file(trainer: Any) -> bool:
     """Whether it has a ``party_state`` that no ``keep_state`` of its own stores."""
     if not (supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)):
         return False
-    return not supports(trainer, KeepsState) or (_is_ours(trainer.keep_state) and not _is_ours(trainer.party_state))
+    has_own_state = not _is_ours(trainer.party_state)
+    return not supports(trainer, KeepsState) or (has_own_state and _is_ours(trainer.keep_state))
 
 
 def takes_turns(trainer: Any) -> bool:

@@ -53,7 +53,11 @@ public sealed class ModelSitesTests
         await federation.CompleteAsync();
 
         Assert.Equal(parties, Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Committed>()).Intersection);
-        Assert.DoesNotContain("members-absent", await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "members-absent",
+            await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]

@@ -50,7 +50,9 @@ public sealed class DesignMatrixTests : InMemoryFolderTests
     {
         var formula = new ModelFormula(new ExpressionScope(Schema), RNotation.WriteOut($"y ~ {terms}"));
         Assert.Empty(formula.Misreadings);
-        var variables = Array.ConvertAll(formula.Variables, factor => ModelFormula.Releveled(factor, formula.ReferenceOf(factor)?.Category));
+        var variables = Array.ConvertAll(formula.Variables, factor =>
+            ModelFormula.Releveled(factor, formula.ReferenceOf(factor)?.Category)
+        );
         var design = new DesignMatrix(formula, variables, formula.Groups.Strata is not null, StudyRules.Current.Coding);
         var byTerm = design.Terms.Select(term => term.Columns);
         if (design.HasIntercept)

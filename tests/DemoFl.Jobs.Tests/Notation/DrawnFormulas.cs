@@ -27,13 +27,16 @@ internal sealed class DrawnFormulas(int seed)
         return OneOf([terms, terms, terms, $"0 + {terms}", $"{terms} - 1", $"{terms} - {Plain(pool)[0]}:{pool[^1]}"]);
     }
 
-    private static string[] Plain(string[] pool) => Array.FindAll(pool, variable => !variable.StartsWith("strata", StringComparison.Ordinal));
+    private static string[] Plain(string[] pool) =>
+        Array.FindAll(pool, variable => !variable.StartsWith("strata", StringComparison.Ordinal));
 
     private string Term(string[] pool)
     {
         string[] any = [.. pool];
         _random.Shuffle(any);
-        var (a, b, c) = (any[0], any[1], any[2]);
+        string a = any[0];
+        string b = any[1];
+        string c = any[2];
         string[] shapes = [a, a, $"{a}:{b}", $"{a}:{b}", $"{a} * {b}", $"{a} + {a}:{b}", $"{a}:{b}:{c}", $"{a} * {b}:{c}", $"{a}/{b}"];
         if (Plain(any) is [var d, var e, var f, ..] && _random.Next(4) == 0)
         {

@@ -51,7 +51,12 @@ public sealed class NotationStudyTests : InMemoryFolderTests
     [InlineData("relevel(factor(n), ref = 2)", "none", true, "factor(n) = 2")]
     [InlineData("relevel(factor(n), ref = 2)", "n > 0", false, "factor(n) = 2")]
     [InlineData("relevel(code, ref = 6)", "none", false, "code = 6")]
-    public async Task Ask_NumberThatIsReadAsALabel_IsRefusedUnlessRelease8BeganIt(string term, string where, bool isStored, string reference)
+    public async Task Ask_NumberThatIsReadAsALabel_IsRefusedUnlessRelease8BeganIt(
+        string term,
+        string where,
+        bool isStored,
+        string reference
+    )
     {
         string job = $"regression | level=audited | formula=time ~ {term} | where={where}";
         var begun = isStored ? JobFactory.Make(Sites.ValuesOf(job).WithStoredExpressions()).Begin : null;

@@ -25,9 +25,8 @@ public sealed class StudyReferenceTests : InMemoryFolderTests
         // lme4 is good to a thousandth of a standard error, the smallest of which is 0.05.
         Func<double, double> toleranceOf = Mixed.ContainsKey(question) ? _ => 5e-5 : value => 1e-6 * Math.Clamp(Math.Abs(value), 1e-3, 100);
         Assert.Equal(ignoresPatients, result.Diagnostics.Any(found => found.Code == "persons-repeat"));
-        Assert.All(
-            result.Diagnostics.WarningTexts(),
-            warning => Assert.Matches(@"are truncated at 2\.3|^The sites differ both in 'time' and 'visits'", warning)
+        Assert.All(result.Diagnostics.WarningTexts(), warning =>
+            Assert.Matches(@"are truncated at 2\.3|^The sites differ both in 'time' and 'visits'", warning)
         );
         Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>
             Assert.Equal(

@@ -244,9 +244,8 @@ internal sealed class DesignMatrix
                 return ModelFormula.Releveled(merged, reference);
             }
 
-            string? holder = study.Rules.MergesUnorderedReference || study.Labels.IsOrdered(merged)
-                ? study.Labels.MergedInto(merged, reference)
-                : null;
+            string? holder =
+                study.Rules.MergesUnorderedReference || study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null;
             if (holder is null)
             {
                 FactorReference.Lacking(merged, reference).Report(study);

@@ -42,13 +42,17 @@ internal sealed class ModelFormula
             throw TooManyTerms(right);
         }
 
-        int[] used = [.. Enumerable.Range(0, _named.Count).Where(bit => Array.Exists(fitted, term => Has(term, bit)))];
+        int[] used = [.. Enumerable.Range(0, _named.Count).Where(bit => AnyHas(fitted, bit))];
         Variables = Array.ConvertAll(used, bit => _named.GetAt(bit).Value ?? Groups.FactorOf(_strata[bit]));
         Terms = Array.ConvertAll(fitted, IndicesOf);
         TermsOfStrata = [.. terms.Except(fitted).Select(IndicesOf)];
         _misreadings.Examine(this);
 
-        int[] IndicesOf(BigInteger term) => [.. Enumerable.Range(0, used.Length).Where(i => Has(term, used[i]))];
+        int[] IndicesOf(BigInteger term)
+        {
+            var indices = Enumerable.Range(0, used.Length);
+            return [.. indices.Where(i => Has(term, used[i]))];
+        }
     }
 
     public Syntax Response { get; }
@@ -125,6 +129,8 @@ internal sealed class ModelFormula
 
     private static bool Has(BigInteger term, int bit) => !(term >> bit).IsEven;
 
+    private static bool AnyHas(BigInteger[] terms, int bit) => Array.Exists(terms, term => Has(term, bit));
+
     private static IEnumerable<BigInteger> Interact(BigInteger[] left, BigInteger[] right) =>
         left.SelectMany(_ => right, (term, other) => term | other);
 
@@ -151,7 +157,7 @@ internal sealed class ModelFormula
         return distinct.Length <= MaxTermsOfPart ? distinct : throw TooManyTerms(syntax);
     }
 
-    private bool HasCoefficients(BigInteger term) => !_strata.Keys.Aggregate(term, (rest, bit) => rest & ~(BigInteger.One << bit)).IsZero;
+    private bool HasCoefficients(BigInteger term) => BigInteger.PopCount(term) > _strata.Keys.Count(bit => Has(term, bit));
 
     /// <summary>The terms, each a set of variables as a bit mask.</summary>
     private BigInteger[] Expand(Syntax syntax) =>
@@ -206,7 +212,7 @@ internal sealed class ModelFormula
 
         BigInteger[] gone = Factors(removed);
         BigInteger[] kept = [.. terms.Except(gone)];
-        var vanished = _named.Values.Where((_, bit) => gone.Any(term => Has(term, bit)) && !kept.Any(term => Has(term, bit)));
+        var vanished = _named.Values.Where((_, bit) => AnyHas(gone, bit) && !AnyHas(kept, bit));
         _misreadings.AddRemoval(removed, vanished.OfType<RowExpression>());
         return kept;
     }

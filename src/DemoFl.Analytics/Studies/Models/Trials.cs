@@ -36,8 +36,7 @@ internal sealed record Trials(RowExpression[] Counts, RowExpression Total, RowEx
 
     /// <summary>Each row's case weight times its trials.</summary>
     /// <exception cref="NoAnswerException">A count is negative, or no integer.</exception>
-    public double[] WeightsOf(StudyRows rows, double[] caseWeights) =>
-        rows.Prepared<double[]>("trials", [caseWeights], () =>
+    public double[] WeightsOf(StudyRows rows, double[] caseWeights) => rows.Prepared<double[]>("trials", [caseWeights], () =>
         {
             foreach (var count in Counts.Where(count => !Array.TrueForAll(rows[count], IsCount)))
             {

@@ -29,7 +29,8 @@ internal sealed class SampleSplit
         First = Take(table, first);
         Second = Take(table, second);
         Whole = Take(table, [.. first, .. second]);
-        SinglePersons = [Take(table, persons[0][..1]), Take(table, persons[inFirst][..1]), Take(table, persons[^1][..1])];
+        int[][] singles = [persons[0], persons[inFirst], persons[^1]];
+        SinglePersons = Array.ConvertAll(singles, rows => Take(table, rows[..1]));
     }
 
     public TableValue First { get; }

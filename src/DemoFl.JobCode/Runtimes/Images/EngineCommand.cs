@@ -81,7 +81,8 @@ internal sealed class EngineCommand(CodeSettings settings)
     public static IEnumerable<string> ReadOnlyBinds(string source, string target)
     {
         var below = MountPoints().Where(mount => HiddenPaths.IsInside(mount, source) && Path.Exists(mount));
-        return below.Prepend(source).Distinct().Order(StringComparer.Ordinal).Select(path => Bind(path, target + path[source.Length..]));
+        var paths = below.Prepend(source).Distinct().Order(StringComparer.Ordinal);
+        return paths.Select(path => Bind(path, target + path[source.Length..]));
     }
 
     /// <summary>The option that shows a path.</summary>

@@ -22,7 +22,11 @@ internal static class StudyKeys
         "OUTCOME ~ TERMS",
         "the model as in R; for the tasks survival and cox, the outcome is Surv(time, event)"
     );
-    public static readonly JobSetting<string> Weights = QueryKey.Expression("weights", "COLUMN or EXPRESSION", "case weights; 0 omits a row");
+    public static readonly JobSetting<string> Weights = QueryKey.Expression(
+        "weights",
+        "COLUMN or EXPRESSION",
+        "case weights; 0 omits a row"
+    );
     public static readonly JobSetting<bool> Robust = QueryKey.Flag("robust", "sandwich standard errors");
     public static readonly JobSetting<bool> IndependentRows = QueryKey.Flag(
         "independent-rows",

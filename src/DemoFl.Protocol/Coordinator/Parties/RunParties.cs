@@ -32,8 +32,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     public TimeSpan? RollCallDeadline { get; private set; }
 
     /// <summary>The length of that wait if it began now, with the parties that are connected.</summary>
-    public TimeSpan ComingRollCallWait =>
-        MayLeaveOut && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
+    public TimeSpan ComingRollCallWait => MayLeaveOut && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
 
     public bool IsFixed => _record.IsFixed;
 

@@ -60,7 +60,7 @@ class ResumedStrategy:
 
 def _equals(result: Any, model: Parameters) -> bool:
     """The caller of the step refuses a result of the wrong type."""
-    return isinstance(result, Mapping) and all(np.array_equal(result.get(name), array) for name, array in model.items())
+    return isinstance(result, Mapping) and all(name in result and np.array_equal(result[name], array) for name, array in model.items())
 
 
 def _filled_attributes(holder: Any) -> Set[str]:

@@ -18,7 +18,8 @@ edges <- c(-Inf, 55, 65, Inf)
 newdata <- transform(pooled[c(1:20, 300:310), c("age", "arm", "stage", "days", "site")], age = replace(age, 3, NA))
 
 model_of_formula <- function(formula, ...) list(task = "regression", formula = formula, ...)
-study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, independent_rows = TRUE, folder = "plan", progress = FALSE, questions = list(
+rehearse_plan <- function(...) suppressWarnings(rehearse(sites, task = "study", schema = schema, progress = FALSE, ...))
+study <- rehearse_plan(independent_rows = TRUE, folder = "plan", questions = list(
   linear = model_of_formula(score ~ arm + splines::ns(age, knots = 60, Boundary.knots = c(40, 80)), weights = ~ copies),
   linear_small = model_of_formula(score ~ age, weights = ~ copies),
   logistic = model_of_formula(died ~ stage * cut(age, edges) + relevel(arm, ref = "drug")),
@@ -37,7 +38,7 @@ study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, indep
   random = model_of_formula(score ~ age + (1 | block)),
   powers = model_of_formula(score ~ poly(age, 2, raw = TRUE) * stage),
   curves = list(task = "survival", formula = Surv(days, died) ~ arm)
-)))
+))
 fits <- study$questions
 
 references <- list(

@@ -67,7 +67,7 @@ test_that("a yes-or-no column is logical, and selects rows", {
 })
 
 refusal_of <- function(call, ...) {
-  expect_error(call, ..., class = "demofl_site_error")$faults$kind
+  testthat::expect_error(call, ..., class = "demofl_site_error")$faults$kind
 }
 
 test_that("a basis that each site derives from its own rows is refused", {

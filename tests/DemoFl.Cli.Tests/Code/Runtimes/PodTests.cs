@@ -154,7 +154,10 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
 
         var failure = await RefusalOfAsync(await OpenAsync(data is null ? null : Folder[data]));
 
-        Assert.Equal(waiting is null ? RemoteRuntime.Told : $"its cluster cannot pull the image for a job's code ({waiting})", failure.Told);
+        Assert.Equal(
+            waiting is null ? RemoteRuntime.Told : $"its cluster cannot pull the image for a job's code ({waiting})",
+            failure.Told
+        );
         Assert.Contains(words, failure.Message, StringComparison.Ordinal);
         Assert.Empty(_cluster.Pods);
     }

@@ -33,7 +33,11 @@ internal sealed partial class PlainNames
 
     public bool HasSchema { get; }
 
-    public bool IsPlain(string text) => text.Length <= 64 && (_isForR ? WordOfR() : Word()).IsMatch(text) && !Keywords.Contains(text);
+    public bool IsPlain(string text)
+    {
+        var word = _isForR ? WordOfR() : Word();
+        return text.Length <= 64 && word.IsMatch(text) && !Keywords.Contains(text);
+    }
 
     public bool IsColumn(string text) => _columns.Contains(text) && (IsPlain(text) || _ownersColumns.Value.Contains(text));
 
