@@ -22,6 +22,7 @@ public sealed class MessageTextTests
         // The tags of line formats between our processes, and of HTTP.
         ("LocalTrainers.cs", "line.StartsWith(Ready"),
         ("LocalTrainers.cs", "line.StartsWith(Failed"),
+        ("AccessProbe.cs", "line.StartsWith(UnreadablePrefix"),
         ("SlurmLink.cs", "line.StartsWith(Greeting"),
         ("RemoteRuntime.cs", "line == StartedLine"),
         ("RemoteRuntime.cs", "line.StartsWith(RefusedPrefix"),

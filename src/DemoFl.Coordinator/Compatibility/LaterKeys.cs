@@ -18,6 +18,7 @@ internal static class LaterKeys
         ["estimand"] = "ate",
         ["hazard-ratio"] = "false",
         ["idle-deadline"] = "8h",
+        ["independent-rows"] = "false",
         ["max-calls"] = "100",
         ["max-numbers"] = "1000000",
         ["models"] = "none",

@@ -59,7 +59,10 @@ public sealed record TableRows(Dataset Examples, IReadOnlyList<int> Lines, IRead
             [.. columns.Select(column => table.Columns[column])],
             null,
             names?.Count == outputs ? names : null
-        );
+        )
+        {
+            AreGiven = table.HasNames,
+        };
         return new TableRows(new Dataset(features, new int[lines.Count], outputs, columnNames), lines, numbers);
     }
 

@@ -16,7 +16,8 @@ internal sealed class ExpectedSites(Membership members)
     public ValueList<string> Required => _expected is { Patience: null } ? _expected.Names : default;
 
     /// <summary>Those of them that hold up the run's beginning.</summary>
-    public ValueList<string> Absent => _isOver ? default : new(Required.Except(members.Unsorted.Select(member => member.Name)));
+    public ValueList<string> Absent =>
+        _isOver || Required.Count == 0 ? default : new(Required.Except(members.Unsorted.Select(member => member.Name)));
 
     private bool IsAnyMissing =>
         !_isOver && _expected is not null && _expected.Names.Except(members.Unsorted.Select(member => member.Name)).Any();

@@ -151,6 +151,11 @@ internal sealed class CategoryCells : FieldCells
             return Missing;
         }
 
+        if (MissingCodes.IsNone(text) && Meant(Field, text) is >= 0 and var none)
+        {
+            return none;
+        }
+
         if (MissingValue.Is(text))
         {
             return MissingCodes.CouldBeCategory(text, Field) ? Doubtful : Missing;

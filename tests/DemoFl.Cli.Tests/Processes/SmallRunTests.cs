@@ -29,7 +29,7 @@ public sealed class SmallRunTests : FolderTests
     public async Task Run_ServerAndNodesReadOneDoubtfulTable_ReportsItsWarningOnce()
     {
         var rows = Enumerable.Range(0, 200).Select(i => $"here,{20 + (i % 61)},{1 + (i % 89)},a,{(i % 2 == 0 ? "true" : "false")}\n");
-        string table = Folder.Write("all.csv", $"site,age,days,arm,died\n{string.Concat(rows)}Total,50,50,a,true\n");
+        string table = Folder.Write("all.csv", $"site,age,days,arm,died\n{string.Concat(rows)}Total,50,50,a,true\nhere,30,5,a,true\n");
         string schema = Folder.Write("schema.json", Hosts.SampleJobs.Schema);
         using var run = Demofl.Start(
             "run --json --set=model=mlp:4 --set=rounds=1 --set=heartbeat=10s",

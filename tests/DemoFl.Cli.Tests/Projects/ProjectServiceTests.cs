@@ -164,11 +164,11 @@ public sealed class ProjectServiceTests
         string other = service.Folder["other.json"];
         const string Dose = "\"name\": \"dose\",";
         File.WriteAllText(other, File.ReadAllText(plain).Replace(Dose, $"{Dose} \"missingValues\": [\"9999\"],", StringComparison.Ordinal));
-        await service.AskAsync("project=none", "task=statistics", $"schema={plain}");
+        await service.AskAsync("project=none", "task=statistics", "sites=any", $"schema={plain}");
         await service.ApproveAsync($"schema={other}");
         await service.AskAsync(Doses);
 
-        uint outside = await service.SubmitAsync("project=none", "task=statistics", $"schema={other}");
+        uint outside = await service.SubmitAsync("project=none", "task=statistics", "sites=any", $"schema={other}");
 
         await service.FailureAsync(outside, "reading of a column needs approval");
     }
@@ -254,7 +254,8 @@ public sealed class ProjectServiceTests
     public async Task Summary_OutsideAProjectNeedsAnOwner_WaitsOnlyIfItAsksTo(bool waits)
     {
         await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
-        string[] keys = ["project=none", "task=statistics", $"schema={service.Folder["schema.json"]}", $"wait-for-owners={waits}"];
+        string schema = service.Folder["schema.json"];
+        string[] keys = ["project=none", "task=statistics", "sites=any", $"schema={schema}", $"wait-for-owners={waits}"];
         await service.AskAsync(keys);
         service.CorrectOnePatient();
 

@@ -171,9 +171,10 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
                 }
 
                 string asked = string.Concat("abcd".Where((_, site) => site != probe.Without));
-                var result = await (
-                    project?.AskAsync($"{probe}") ?? changing?.ResultAsync(asked, $"{probe}") ?? sites.AskAsync($"{probe}")
-                );
+
+                // An analyst who looks for a patient does not let a refusal of repeated persons stop her.
+                string job = table.Visits > 1 && probe.IsStudy ? $"{probe} | independent-rows=true" : $"{probe}";
+                var result = await (project?.AskAsync(job) ?? changing?.ResultAsync(asked, job) ?? sites.AskAsync(job));
                 if (probe.IsBySite)
                 {
                     answers.Add(SiteSumsOf(probe, result));

@@ -63,6 +63,9 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
         };
     }
 
+    /// <summary>Whether it is a question with a formula, or a Table 1.</summary>
+    public bool IsStudy => Kind != "target" && Job != "statistics";
+
     public override string ToString() => IsBySite ? $"{Job} | by-site=true" : Job;
 
     private string Job =>

@@ -164,11 +164,12 @@ public sealed class SiteChangeTests : InMemoryFolderTests
     public async Task Newcomer_HasCooksWithFiveVisitsEach_CountsThePersons(int cooks, string refusing)
     {
         var sites = new ChangingSites(Folder, new(Folder, Hospitals.Schema, [With(30), With(30), With(30), With(cooks)]));
-        Assert.Empty(await sites.AskAsync("abc", ByJob));
-        Assert.Equal("abcd", await sites.AskAsync("abcd", ByJob));
+        const string Question = $"{ByJob} independent-rows=true";
+        Assert.Empty(await sites.AskAsync("abc", Question));
+        Assert.Equal("abcd", await sites.AskAsync("abcd", Question));
         sites.Approve("abcd");
 
-        Assert.Equal(refusing, await sites.AskAsync("abcd", ByJob));
+        Assert.Equal(refusing, await sites.AskAsync("abcd", Question));
 
         static string[] With(int cooking) =>
             [

@@ -103,7 +103,9 @@ public sealed class CohortFlowTests : InMemoryFolderTests
         var withIds = tables.Select(rows => rows.Select(row => $"p{row.Split(',')[0]},{row}").Prepend("patient_id,n,arm,y,gap"));
         var sites = new Hospitals(Folder, Schema, [.. withIds.Select(rows => rows.ToArray())]) { IsAudited = true };
 
-        Assert.Equal(expected, TextOf(await sites.AskAsync($"regression | formula={formula} | where={where} | level=audited")));
+        var result = await sites.AskAsync($"regression | formula={formula} | where={where} | level=audited | independent-rows=true");
+
+        Assert.Equal(expected, TextOf(result));
     }
 
     [Fact]

@@ -40,13 +40,11 @@ public sealed class ExternalValidationTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Validate_ACategoryThatTheModelLacks_IsNamed()
+    public async Task Validate_ACategoryThatTheModelLacks_IsRefused()
     {
-        var result = await ValidateAsync(Logistic, "icu", "intensive");
+        var refusal = await Assert.ThrowsAnyAsync<FormatException>(() => ValidateAsync(Logistic, "icu", "intensive"));
 
-        Assert.Equal(100, (long)result.Details["missing"]!);
-        Assert.Contains(result.Diagnostics.WarningTexts(), warning => warning.Contains("'intensive' of 'ward'", StringComparison.Ordinal));
-        Assert.DoesNotContain(result.Diagnostics.WarningTexts(), warning => warning.Contains("logarithm", StringComparison.Ordinal));
+        Assert.StartsWith("The model does not know 'intensive' of 'ward'", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>With another name for the censored rows, only the events would remain.</summary>

@@ -7,12 +7,15 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// <summary>Strata, random intercepts and propensity weights keep a site's own numbers at the site, and say what they cannot do.</summary>
 public sealed class GroupedModelTests : InMemoryFolderTests
 {
+    /// <summary>Each patient has several visits.</summary>
+    private const string AsIndependent = "level=audited | independent-rows=true";
+
     private Hospitals Sites => field ??= Trial.VisitsIn(Folder);
 
     [Fact]
     public async Task Strata_AfterASiteShiftsItsOutcomes_StoresTheSameSlopeSums()
     {
-        const string Question = "regression | formula=pain ~ arm + week + strata(site) | level=audited";
+        const string Question = $"regression | formula=pain ~ arm + week + strata(site) | {AsIndependent}";
         double[] before = await StoredAsync(Question);
 
         // The pooled mean stays, so only the two sites' intercepts change.
@@ -43,7 +46,7 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     [InlineData("survival | formula=Surv(week, fell) ~ arm | hazard-ratio=true", "one row for each person")]
     [InlineData("cox | formula=Surv(week, pain / 10, fell) ~ arm", "is not always before")]
     public async Task Ask_WithoutEnoughToCompare_IsRefused(string question, string reason) =>
-        Assert.Contains(reason, await Sites.RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);
+        Assert.Contains(reason, await Sites.RefusalAsync($"{question} | {AsIndependent}"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("regression | formula=pain ~ arm + (1|site) | level=audited", "ask in a plan")]
@@ -67,7 +70,7 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     [InlineData("regression | formula=pain ~ arm + week + (1|patient)", "could expose a row at this site")]
     [InlineData("regression | formula=pain ~ arm + (1|patient) | min-rows=12", "few groups of 'patient' have some number of rows")]
     [InlineData("regression | formula=pain ~ arm + week + cluster(patient)", null)]
-    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4", null)]
+    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4 | independent-rows=true", null)]
     public async Task Ask_AtStrict_EqualsAuditedOnceApproved(string question, string? objection)
     {
         // The column patient looks like an identifier, so owners must accept its use.
@@ -102,18 +105,21 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     [Theory]
     [InlineData("formula=pain ~ arm", true)]
     [InlineData("formula=pain ~ arm + strata(site)", false)]
-    public async Task Regression_WithoutStrata_SaysSo(string model, bool isUnadjusted) =>
-        Assert.Equal(isUnadjusted, (await Sites.AskAsync($"regression | {model}")).Notes.Contains(SiteStrata.Unadjusted));
+    public async Task Regression_WithoutStrata_SaysSo(string model, bool isUnadjusted)
+    {
+        var result = await Sites.AskAsync($"regression | {model} | independent-rows=true");
+
+        Assert.Equal(isUnadjusted, result.Notes.Contains(SiteStrata.Unadjusted));
+    }
 
     [Fact]
-    public async Task Strata_ANumericColumnNamedSite_DividesEachOwner() =>
-        Assert.Equal(
-            (await Sites.AskAsync("regression | formula=pain ~ arm + strata(I(week > 3)) | level=audited")).Column("coefficients", "p"),
-            (await Sites.AskAsync("regression | formula=pain ~ arm + strata(site) | derive=site = 7 * (week > 3) | level=audited")).Column(
-                "coefficients",
-                "p"
-            )
-        );
+    public async Task Strata_ANumericColumnNamedSite_DividesEachOwner()
+    {
+        var plain = await Sites.AskAsync($"regression | formula=pain ~ arm + strata(I(week > 3)) | {AsIndependent}");
+        var named = await Sites.AskAsync($"regression | formula=pain ~ arm + strata(site) | derive=site = 7 * (week > 3) | {AsIndependent}");
+
+        Assert.Equal(plain.Column("coefficients", "p"), named.Column("coefficients", "p"));
+    }
 
     /// <summary>A full first step would end at a standard deviation of 0, which is a saddle point. The value is glmer's.</summary>
     [Fact]

@@ -54,7 +54,7 @@ public sealed class ServerMembersTests : FolderTests
     public async Task Job_WhoseNodesNeverGetKeys_SaysWhyAndStepsAside(bool isReported, string reason)
     {
         await using var service = await TestService.StartAsync(Folder.Path);
-        service.Rules = Some.Rules(DemoFl.Protocol.Layout.Masked, nodes: 3) with { Election = ElectionMode.Appointed };
+        service.Rules = Some.Rules(DemoFl.Protocol.Layout.Masked, nodes: 3, leaders: 3) with { Election = ElectionMode.Appointed };
         await service.SubmitAsync();
         var alice = await service.JoinAsync("alice");
         await (

@@ -145,6 +145,12 @@ public sealed class MisreadingTests : ValueTests
     }
 
     [Theory]
+    [InlineData("None")]
+    [InlineData("NONE")]
+    public void Read_NoneInAnotherLetterCase_IsThatCategory(string cell) =>
+        Assert.Equal([1], ReadForJob(Column(cell), Schema("'categories': ['mild', 'none']")));
+
+    [Theory]
     [InlineData("'I', 'II', 'IV'")]
     [InlineData("'A', 'AB'")]
     [InlineData("'AA', 'AG'")]

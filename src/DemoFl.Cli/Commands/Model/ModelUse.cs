@@ -166,11 +166,12 @@ internal sealed class ModelUse
     }
 
     /// <summary>Only the user knows the order and the scaling of the columns on which a model without their names was trained.</summary>
+    /// <remarks>A table without a header has nothing but positions, so it needs no confirmation of them.</remarks>
     private void RequireStatedInputs(ParseResult parsed, Dataset data, string spec)
     {
-        if (!parsed.GetValue(_byPosition))
+        if (data.Names!.AreGiven && !parsed.GetValue(_byPosition))
         {
-            var names = data.Names!.Features;
+            var names = data.Names.Features;
             string shown = TextTable.Printable(string.Join(", ", names.Take(ColumnsShown))) + (names.Count > ColumnsShown ? ", ..." : "");
             throw new CliException(
                 $"The model does not store its columns' names, so they cannot be matched with the table's: {shown}. Use the run's own "

@@ -16,7 +16,7 @@ internal sealed class PlanTask : QueryTask
     public override IReadOnlyList<JobSetting> Settings { get; } = [QuestionsKey.Setting];
 
     public override IReadOnlyList<string> SharedKeys =>
-        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), SiteKeys.BySite.Key];
+        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), StudyKeys.IndependentRows.Key, SiteKeys.BySite.Key];
 
     public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, ValidateTask.Fitted.Key];
 

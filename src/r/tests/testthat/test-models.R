@@ -113,7 +113,7 @@ test_that("predictions equal R's, with NA for an incomplete row", {
   }
   expect_length(predict(fits$poisson, newdata[0, ]), 0)
   expect_error(predict(fits$poisson, newdata["age"]), "newdata.*arm", class = "demofl_error")
-  expect_error(predict(fits$poisson, transform(newdata, arm = "placebo")), "cannot use: 'arm' has 'placebo'", class = "demofl_error")
+  expect_error(predict(fits$poisson, transform(newdata, arm = "sham")), "cannot use: 'arm' has 'sham'", class = "demofl_error")
 })
 
 test_that("a prediction that would differ from R's is refused, or has a warning", {

@@ -64,7 +64,8 @@ test_that("the sites' exports lose the values of an open missing range, as the f
   files <- c(north = "north.csv", east = "east.csv", south = "south.csv")
   for (file in files) utils::write.csv(export, file, row.names = FALSE)
 
-  result <- rehearse(files, task = "table-one", level = "audited", schema = draft_schema(labelled), columns = "hours", progress = FALSE)
+  drafted <- suppressWarnings(draft_schema(labelled))
+  result <- rehearse(files, task = "table-one", level = "audited", schema = drafted, columns = "hours", progress = FALSE)
   expect_equal(result$tables$numbers$mean, mean(21:58))
 })
 
