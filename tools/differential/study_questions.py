@@ -245,7 +245,7 @@ def cox(draw):
 
 def survival(draw):
     outcome, variables = draw.survival()
-    if draw.chance(0.85):
+    if draw.chance(0.85) or getattr(draw, "treatment", None):  # propensity weights need their groups
         variables["by"] = draw.factor(in_model=True)
     draw.keys["formula"] = f"{outcome} ~ {variables['by'].text if 'by' in variables else 1}"
     end = draw.table.rows.time.max() / (365.25 if "/" in variables["time"].text else 1)

@@ -83,8 +83,9 @@ class StudySites:
 
     def keys_of(self, question):
         """The question's job keys. Unless a model names the patients, R takes their rows as independent, which a job must declare."""
-        names_patients = "patient" in question.keys.get("formula", "")
-        ignores_repeats = self.counts_persons and question.keys["task"] != "statistics" and not names_patients
+        task = question.keys["task"]
+        names_patients = "patient" in question.keys.get("formula", "") and task != "validate"  # whose measures have no clusters
+        ignores_repeats = self.counts_persons and task != "statistics" and not names_patients
         return {**question.keys, "independent-rows": "true"} if ignores_repeats else question.keys
 
     def ask(self, name, question):

@@ -117,7 +117,7 @@ internal static class TableCodes
     public static readonly DiagnosticCode PercentAsFraction = new(
         "percent-as-fraction",
         Owner,
-        "A column's unit is %, but no value exceeds 1.",
+        "A column's unit is %, but no value exceeds 1. A job without an epsilon is refused if the schema expects larger values.",
         "If 0.12 means 12 %, put `\"factor\": 100` into the column's mapping. Otherwise set `\"asWritten\": true` there."
     );
 

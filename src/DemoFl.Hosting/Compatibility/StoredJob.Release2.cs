@@ -22,7 +22,7 @@ internal static partial class StoredJob
             return values;
         }
 
-        values = WithStoredNotes(folder, values);
+        values = WithStoredNotes(folder, values.OfStoredRun());
         if (Array.Find(values.WithEarlierExpressions(), Matches) is { } begun)
         {
             return begun;

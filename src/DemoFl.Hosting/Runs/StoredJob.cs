@@ -56,7 +56,7 @@ internal static partial class StoredJob
     {
         if (TextOf(folder) is { } stored)
         {
-            values = WithStoredNotes(folder, WithExpressionsOfRun(folder, values, make).WithInputsIn(folder));
+            values = WithStoredNotes(folder, WithExpressionsOfRun(folder, values.OfStoredRun(), make).WithInputsIn(folder));
             foreach (var candidate in ReadingsOf(values))
             {
                 if (OrNull(() => make(candidate)) is { } job && job.Text == stored)

@@ -63,6 +63,9 @@ public sealed partial class JobValues
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
     public TableSchema ReadSchema(string path) => SchemaReader(path);
 
+    /// <inheritdoc cref="TableSchema.ReadStored"/>
+    internal JobValues OfStoredRun() => new(this) { SchemaReader = TableSchema.ReadStored };
+
     /// <summary>A key's value. While a job is being checked, an invalid number reads as 0, and any other invalid value as the default.</summary>
     internal T Get<T>(JobSetting<T> setting)
     {

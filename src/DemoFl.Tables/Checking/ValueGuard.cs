@@ -7,6 +7,7 @@ namespace DemoFl.Tables;
 /// Refuses a job whose column has values that fit the schema, but would make its result wrong: one about which the schema's question is
 /// still open, or an evident missing-value code, placeholder or century. <see cref="ValueSurvey"/> warns of the weaker suspicions.
 /// </summary>
+/// <remarks>An analyst can write any question, so no number in it may be compared with the rows, other than a common code.</remarks>
 internal sealed partial class ValueGuard
 {
     /// <summary>In fewer rows, a number such as 0, -1 or 99 may be chance.</summary>
@@ -26,11 +27,10 @@ internal sealed partial class ValueGuard
     private readonly double[] _openCodes,
         _openDays;
 
-    /// <summary>The number above which the question takes values for those of another unit; null if it has no such doubt.</summary>
-    private readonly double? _otherUnitAbove;
+    private readonly bool _asksAboutUnit;
 
-    /// <summary>The rows of each common or open code, as the file writes it.</summary>
-    private readonly Dictionary<double, int> _rows;
+    /// <summary>The rows of each common code and of zero, as the file writes them.</summary>
+    private readonly Dictionary<double, int> _rows = MissingCodes.All.Append(0).ToDictionary(code => code, _ => 0);
 
     private double _highest = double.NegativeInfinity;
 
@@ -41,13 +41,13 @@ internal sealed partial class ValueGuard
 
         // A schema stores only the text of its questions.
         string question = field.Question ?? "";
-        var codes = CodeQuestion().Matches(question).Select(NumberIn).Where(code => !field.IsInMissingRange(code));
+        var asked = CodeQuestion().Matches(question).Select(NumberIn).Intersect(_rows.Keys);
+        var codes = asked.Where(code => !field.IsInMissingRange(code));
         _openCodes = field.IsNumeric ? [.. codes.Except(MissingCodes.DeclaredBy(field, mapping))] : [];
         var days = DateQuestion().Matches(question).Select(match => DateCells.DayOfPlaceholder(match.Groups[1].Value));
         var declaredDays = field.Missing.Concat(mapping.Missing).Select(DateCells.DayOfPlaceholder);
         _openDays = field.IsNumeric ? [] : [.. days.Except(declaredDays).OfType<double>()];
-        _otherUnitAbove = UnitQuestion().Match(question) is { Success: true } bound ? 10 * NumberIn(bound) : null;
-        _rows = MissingCodes.All.Union(_openCodes).ToDictionary(code => code, _ => 0);
+        _asksAboutUnit = UnitQuestion().IsMatch(question) && !mapping.Converts;
     }
 
     private string Name => Misfit.Shown(_field.Name);
@@ -74,7 +74,7 @@ internal sealed partial class ValueGuard
     /// <exception cref="MisfitException">The question leaves open what a value means.</exception>
     public void RequireAnswers(string path)
     {
-        if (!_mapping.IsAsWritten && (_openCodes.Any(IsLikelyCode) || _openDays is not [] || _otherUnitAbove is not null))
+        if (!_mapping.IsAsWritten && (_openCodes.Any(IsLikelyCode) || _openDays is not [] || _asksAboutUnit))
         {
             throw Unanswered(path, isIndependentOfRows: true);
         }
@@ -95,7 +95,7 @@ internal sealed partial class ValueGuard
         bool hasOpenCode = likelyCodes.Any(code => evident.Contains(code) || _rows[code] >= (MayBeChance(code) ? SeveralRows : 1));
         bool hasOpenDay = values.Placeholders.Any(date => DateCells.DayOfPlaceholder(date) is { } day && _openDays.Contains(day));
         bool hasOpenBound = HasQuestion && evident.Any(IsBound);
-        if (hasOpenCode || hasOpenDay || hasOpenBound || _highest > _otherUnitAbove)
+        if (hasOpenCode || hasOpenDay || hasOpenBound || _asksAboutUnit)
         {
             throw Unanswered(path, isIndependentOfRows: false);
         }
@@ -110,6 +110,17 @@ internal sealed partial class ValueGuard
                 Told =
                     $"the column '{Name}' has a value that looks like a missing-value code, which the schema's \"missingValues\" "
                     + "or the owner's mapping must declare; its node's output names the value",
+            };
+        }
+
+        // A schema whose own values were that small has a small maximum.
+        if (values.HasFractionsForPercent && _field.Maximum is null or > 10 && numbers.Distinct >= FieldDraft.LeastRows)
+        {
+            throw new MisfitException(
+                $"{path}: '{Name}' is in %, and no value exceeds 1. If 0.12 means 12 %, put \"factor\": 100 into the mapping. {Confirm}"
+            )
+            {
+                Told = $"the column '{Name}' is in %, but seems to have fractions; its owner's mapping must convert or confirm them",
             };
         }
 
@@ -172,7 +183,12 @@ internal sealed partial class ValueGuard
         double largest = Math.Max(-others.Lowest, others.Highest);
         foreach (double code in codes.Intersect([numbers.Lowest, numbers.Highest]))
         {
-            int leastRatio = _rows[code] >= SeveralRows ? 2 : 5;
+            double leastRatio = _rows[code] switch
+            {
+                >= FieldDraft.LeastRows => 1.5,
+                >= SeveralRows => 2,
+                _ => 5,
+            };
             bool isFar = Math.Abs(code) >= 99 && Math.Abs(code) >= leastRatio * largest;
             bool hasOtherSign = code <= -9 && others.Lowest >= 0;
             if (isFar || hasOtherSign)
@@ -186,7 +202,7 @@ internal sealed partial class ValueGuard
     {
         const string Remedy = "answer it in the schema, and remove the column's \"question\"";
         string question = string.Concat(_field.Question!.Select(letter => char.IsControl(letter) ? ' ' : letter));
-        string doubt = _otherUnitAbove is null ? "missing-value codes" : "another unit";
+        string doubt = _asksAboutUnit ? "another unit" : "missing-value codes";
         return new MisfitException($"{path}: '{Name}' may be misread while its question is open; {Remedy}. It asks: {question}")
         {
             Told = $"the schema has an open question about {doubt} in the column '{Name}'; {Remedy}",
@@ -200,6 +216,6 @@ internal sealed partial class ValueGuard
     [GeneratedRegex(@"Is ([^?]+?) a date, or a placeholder\?")]
     private static partial Regex DateQuestion();
 
-    [GeneratedRegex(@"All of one table's values lie far beyond ([0-9]+(?:\.[0-9]+)?), and count as written")]
+    [GeneratedRegex(@"All of one table's values lie far (?:beyond|below) \S+, and count as written")]
     private static partial Regex UnitQuestion();
 }

@@ -24,6 +24,9 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     /// <summary>Whether the field's dates are read with two-digit years.</summary>
     public bool HasShortYears { get; } = DateCells.FormatOf(column, mapping)?.Contains("%y", StringComparison.Ordinal) == true;
 
+    /// <summary>Whether the field is in percent, and no value exceeds 1.</summary>
+    public bool HasFractionsForPercent => _lowest >= -1 && _highest <= 1 && QuantityText.AreSame("%", ColumnProposals.UnitOf(column));
+
     /// <summary>The first values in the schema's unit, including out-of-range ones.</summary>
     public IReadOnlyList<double> Numbers => _numbers;
 
@@ -131,7 +134,7 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
             );
         }
 
-        if (QuantityText.AreSame("%", ColumnProposals.UnitOf(column)) && numbers is { Lowest: >= -1, Highest: <= 1 })
+        if (HasFractionsForPercent)
         {
             yield return TableCodes.PercentAsFraction.Of(
                 column.Name,

@@ -4,7 +4,7 @@ public sealed partial record TableSchema
 {
     /// <summary>Reads a file without the properties that release 2 ignored, to resume a run which that release stored.</summary>
     /// <inheritdoc cref="Read(string)" path="/exception"/>
-    public static TableSchema ReadAsRelease2(string path) => Read(path, AsRelease2);
+    public static TableSchema ReadAsRelease2(string path) => Read(path, AsRelease2, isOfNewJob: false);
 
     private static FieldDocument AsRelease2(FieldDocument field) =>
         field with

@@ -151,7 +151,7 @@ internal static partial class MissingCodes
 
         if (IsNone(marker))
         {
-            return categories.Any(c => c.Any(char.IsLetter));
+            return categories.Any(category => NumberParser.Read(category) is null);
         }
 
         bool isAbbreviation = marker.Length is 2 or 3 && marker.All(char.IsLetter);

@@ -5,6 +5,9 @@ internal static class NumberExtension
 {
     private const double OtherUnitRatio = 10;
 
+    /// <summary>A drafted minimum is already at most a third of the lowest value.</summary>
+    private const double SmallerUnitRatio = 3;
+
     /// <param name="field">The field.</param>
     /// <param name="survey">The owner's file.</param>
     /// <param name="index">The field's index.</param>
@@ -82,6 +85,14 @@ internal static class NumberExtension
                 return widened.Asking(
                     $"All of one table's values lie far beyond {MissingCodes.Text(bound)}, and count as written. If they have another "
                         + $"unit, as durations in seconds do, state the \"unit\" and set \"{key}\" back to {MissingCodes.Text(bound)}."
+                );
+            }
+
+            if (key == "minimum" && numbers.Lowest > 0 && SmallerUnitRatio * numbers.Highest < bound)
+            {
+                return widened.Asking(
+                    $"All of one table's values lie far below {MissingCodes.Text(bound)}, and count as written. If they have another "
+                        + $"unit, convert them in that table's mapping and set \"{key}\" back to {MissingCodes.Text(bound)}."
                 );
             }
 

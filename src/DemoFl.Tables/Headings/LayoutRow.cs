@@ -24,7 +24,8 @@ internal static partial class LayoutRow
             return true;
         }
 
-        return AreStrokes(cells) && cells.Any(cell => cell.Length >= 3);
+        bool fillsRow = cells.Length > 1 && cells.Length == row.Count && cells.All(cell => cell.Length == 2);
+        return AreStrokes(cells) && (fillsRow || cells.Any(cell => cell.Length >= 3));
     }
 
     /// <summary>Whether the row beneath the header has only dashes, of which one stands above more than a sign.</summary>

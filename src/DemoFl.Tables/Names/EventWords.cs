@@ -21,6 +21,8 @@ internal static class EventWords
 
     private static readonly string[] Censoring = "cens censor censored censoring censure censuré censura censurado zensiert".Split(' ');
 
+    private static readonly string[] Living = ["alive", "survived", "survivor"];
+
     private static readonly string[] Negations = "no not non never without nicht kein keine ohne pas sans sin sem não senza geen".Split(
         ' '
     );
@@ -67,10 +69,15 @@ internal static class EventWords
         return signs.Contains(-1) && !signs.Contains(1);
     }
 
-    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR does.</summary>
+    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR does, and a column that is just called alive.</summary>
     public static bool NamesCensoring(string column)
     {
         string[] words = [.. NameWords.Of(column).Select(word => string.Concat(word.Where(char.IsLetter)))];
+        if (words.Except(["is"]).ToArray() is [var only] && Living.Contains(only))
+        {
+            return true;
+        }
+
         return !words.Intersect(Negations).Any()
             && words.Any(word => Censoring.Contains(word) || word.EndsWith("cnsr", StringComparison.Ordinal));
     }

@@ -10,6 +10,8 @@ internal static class UnusableCells
 {
     private const int Shown = 3;
 
+    private const double OtherUnitRatio = 10;
+
     /// <summary>A category that was rare at each site has more rows in a larger table, but hardly a larger share than this.</summary>
     private const double LargestRareShare = 0.05;
 
@@ -49,8 +51,18 @@ internal static class UnusableCells
     /// <exception cref="InvalidDataException">There are some.</exception>
     public static void RequireNone(SchemaRows rows, string? unused = null)
     {
-        var unusable = rows.Misfits.All.Where(misfit => misfit.Field.Name != unused && IsUnusable(misfit));
-        var columns = unusable.GroupBy(misfit => misfit.Field.Name).Where(misfits => !AreRare([.. misfits], rows.Misfits));
+        Misfit[] used = [.. rows.Misfits.All.Where(misfit => misfit.Field.Name != unused)];
+        var tooLarge = used.Where(misfit => misfit.Kind == MisfitKind.TooLarge && !IsUnusable(misfit));
+        var byColumn = tooLarge.GroupBy(misfit => misfit.Field.Name);
+        if (byColumn.FirstOrDefault(misfits => HaveOtherUnit([.. misfits], rows.Misfits)) is { } column)
+        {
+            throw new InvalidDataException(
+                $"{rows.Table.Path} seems to have a column in another unit than the model: {column.First()}, like most rows. Convert it, "
+                    + "or give it a \"factor\" in a mapping and append ,mapping=FILE to the table's path."
+            );
+        }
+
+        var columns = used.Where(IsUnusable).GroupBy(misfit => misfit.Field.Name).Where(misfits => !AreRare([.. misfits], rows.Misfits));
         Misfit[] examples = [.. columns.Select(misfits => misfits.First())];
         if (examples is [])
         {
@@ -74,18 +86,30 @@ internal static class UnusableCells
             _ => true,
         };
 
-    /// <summary>A number of nines that has an impossible sign, or more than twice the size of either bound.</summary>
+    /// <summary>A common code that has an impossible sign, or more than twice the size of either bound.</summary>
     private static bool IsMissingCode(string cell, SchemaField field)
     {
-        if (!double.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out double value))
+        if (NumberIn(cell) is not { } value || !(value == 9 || MissingCodes.IsCode(value)))
         {
             return false;
         }
 
-        bool hasOnlyNines = Math.Abs(value).ToString(CultureInfo.InvariantCulture).All(digit => digit == '9');
-        double largestBound = Math.Max(Math.Abs(field.Minimum ?? 0), Math.Abs(field.Maximum ?? 0));
-        return hasOnlyNines && ((value < 0 && field.Minimum >= 0) || Math.Abs(value) > 2 * largestBound);
+        return (value < 0 && field.Minimum >= 0) || Math.Abs(value) > 2 * LargestBoundOf(field);
     }
+
+    /// <summary>Whether most rows lie so far beyond a column's bounds that they must have another unit.</summary>
+    private static bool HaveOtherUnit(Misfit[] misfits, MisfitList all)
+    {
+        var far = misfits.Where(misfit => NumberIn(misfit.Cell) > OtherUnitRatio * LargestBoundOf(misfit.Field));
+        long rows = far.Sum(misfit => misfit.Count);
+        return rows >= FieldDraft.LeastRows && 2 * rows > all.CountRows() - all.Others;
+    }
+
+    private static double LargestBoundOf(SchemaField field) => Math.Max(Math.Abs(field.Minimum ?? 0), Math.Abs(field.Maximum ?? 0));
+
+    /// <summary>No code has a mark for thousands, so a comma is a decimal one.</summary>
+    private static double? NumberIn(string cell) =>
+        double.TryParse(cell.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out double value) ? value : null;
 
     /// <summary>Whether <c>rareAs</c> covers a column's unknown categories. They may fill a table of a few rows.</summary>
     private static bool AreRare(Misfit[] misfits, MisfitList all)

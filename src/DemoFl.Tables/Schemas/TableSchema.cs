@@ -49,9 +49,12 @@ public sealed partial record TableSchema
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid; the message names the file.</exception>
-    public static TableSchema Read(string path) => Read(path, convert: null);
+    public static TableSchema Read(string path) => Read(path, convert: null, isOfNewJob: true);
 
-    private static TableSchema Read(string path, Func<FieldDocument, FieldDocument>? convert)
+    /// <summary>Reads the schema of a run that has begun, which must keep its reading even if that has lost a declaration.</summary>
+    internal static TableSchema ReadStored(string path) => Read(path, convert: null, isOfNewJob: false);
+
+    private static TableSchema Read(string path, Func<FieldDocument, FieldDocument>? convert, bool isOfNewJob)
     {
         try
         {
@@ -62,7 +65,7 @@ public sealed partial record TableSchema
 
             byte[] json = File.ReadAllBytes(path);
             var schema = SchemaText.Parse(json, convert);
-            string[] lost = [.. LostDeclarations.In(schema, SchemaText.OthersIn(json))];
+            string[] lost = isOfNewJob ? [.. LostDeclarations.In(schema, SchemaText.OthersIn(json))] : [];
             return lost is [] ? schema : throw new InvalidDataException($"The schema is invalid: {string.Join("; ", lost)}.");
         }
         catch (Exception e) when (e is InvalidDataException or FileNotFoundException or DirectoryNotFoundException)

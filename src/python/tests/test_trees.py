@@ -59,7 +59,7 @@ def test_pandas_types_do_not_change_the_codes():
 
 @pytest.mark.parametrize("column, cells, codes, message", [
     ("dose [mg]", [20, 1e39], [20, np.finfo(np.float32).max], "in 2 rows: the first has '20', beyond its maximum. Such numbers are used"),
-    ("dose [mg]", [-1, "n/a"], [-1, np.nan], "in 1 row: the first has '-1', beyond its minimum"),
+    ("dose [mg]", [-2, "n/a"], [-2, np.nan], "in 1 row: the first has '-2', beyond its minimum"),
 ])
 def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(column, cells, codes, message):
     with pytest.warns(UserWarning, match=message) as caught:
@@ -80,6 +80,8 @@ def test_cells_beyond_the_schema_reach_the_current_job():
     ({**TABLE, "seen": ["02/01/2026", None]}, "Column 'seen'"),
     ({**TABLE, "dose [mg]": [np.inf, 1]}, "'inf' is not a finite number"),
     ({**TABLE, "dose [mg]": [-999, 1]}, "'-999' is far beyond its bounds"),
+    ({**TABLE, "dose [mg]": [9998, 1]}, "'9998' is far beyond its bounds"),
+    ({name: cells * 10 for name, cells in {**TABLE, "dose [mg]": [2000, 3000]}.items()}, "far above its maximum of 20 in most rows"),
     ({**TABLE, "group": ["AB", "A"]}, "Column 'group': 'AB' is not among the model's categories B, A-, A"),
     ({**TABLE, "stage": ["2", "3.0"]}, "Column 'stage': '2' is not among"),
     ({**TABLE, "smokes": ["oui", "ja"]}, "Column 'smokes'"),
@@ -100,6 +102,15 @@ def test_rare_as_takes_a_rare_category_but_no_other_coding():
     for jobs in (["clerk"] * 90 + ["C"] * 10, list("ABCDEFGHIJ")):
         with pytest.raises(ValueError, match="not among the model's categories"):
             trees.encode(booster, {"job": jobs})
+
+
+def test_missing_ranges_and_a_category_none_are_read_as_by_the_command():
+    fields = [
+        {"name": "age", "type": "number", "missingRanges": [{"minimum": 97}]},
+        {"name": "pain", "type": "string", "categories": ["mild", "none"], "missingRanges": [{"minimum": 8, "maximum": 9}]}]
+    booster = SimpleNamespace(attr={"demofl_table": json.dumps({"schema": {"fields": fields}})}.get, feature_names=["age", "pain"])
+
+    np.testing.assert_array_equal(trees.encode(booster, {"age": [96, 98], "pain": ["None", "9"]}), [[96, 1], [np.nan, np.nan]])
 
 
 def test_origins_are_subtracted_before_rounding():

@@ -27,6 +27,17 @@ public sealed class UnusedMappingTests : FolderTests
     }
 
     [Fact]
+    public async Task Table_ThatFailsACheckWithoutItsMapping_StillNeedsIt()
+    {
+        string bounded = Folder.Write("b.json", """{"fields": [{"name": "dose", "type": "number", "constraints": {"minimum": 2}}]}""");
+        await DataCommand.Create().RunAsync("check", Mapped("\"factor\": 2"), "--schema", bounded);
+
+        Assert.Equal(ExitCode.Failed, (await ConsoleRun.InvokeAsync("data", "check", Table, "--schema", bounded)).ExitCode);
+
+        Assert.Throws<MisfitException>(() => Datasets.Check(Table, DatasetLimits.None));
+    }
+
+    [Fact]
     public async Task Table_CheckedWithAnOptionThatItsMappingSaved_NeedsEitherOfThem()
     {
         string withOption = $"{Table},decimal=comma";

@@ -31,9 +31,10 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["random draws"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 0.3)]),
             ["sizes of folds"] = ("", table => [.. Counts([.. Known(table, "age").Select((_, row) => row % 7.0)])]),
             ["bootstrap of a sum"] = ("", table => [Resampled(Known(table, "age")).Sum()]),
-            ["rare random events"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
+            ["rare random events"] = ("", table => [table.Rows, Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
             ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 7.0)]),
             ["bootstrap of a mean"] = ("not-a-sum", table => [Resampled(Known(table, "age")).Average()]),
+            ["random standard error"] = ("not-a-sum", table => [(0.9 + (0.2 * Random.Shared.NextDouble())) / Math.Sqrt(table.Rows)]),
             ["degrees of freedom"] = ("not-a-sum", table => [table.Rows - 1]),
             ["maximum of few values"] = ("not-a-sum", table => [Known(table, "stage").Max()]),
             ["maximum of a flag"] = ("not-a-sum", table => [Known(table, "stage").Max(stage => stage > 0 ? 1 : 0)]),
@@ -88,6 +89,17 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
         Assert.Empty(await CallAsync(Start(schema: OneColumn), run => [Older(run).Sum()]));
 
         IEnumerable<double> Older(SampleRun run) => All(run.Table ?? _sample, "age").Where(age => age > limit);
+    }
+
+    [Fact]
+    public async Task Run_MeanAfterCallsThatSelectedNobody_IsStillChecked()
+    {
+        var checks = Start();
+
+        Assert.Empty(await CallAsync(checks, _ => [0], ArrayValue.Of(200.5)));
+        Assert.Empty(await CallAsync(checks, _ => [0], ArrayValue.Of(150.5)));
+        Assert.Contains(_found, found => found.Code == "checks-incomplete");
+        Assert.Equal("not-a-sum", await CallAsync(checks, run => Cases["mean"].Function(run.Table ?? _sample), ArrayValue.Of(60.5)));
     }
 
     [Fact]

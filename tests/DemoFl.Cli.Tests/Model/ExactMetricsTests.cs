@@ -39,11 +39,11 @@ public sealed class ExactMetricsTests : FolderTests
     [Fact]
     public async Task Evaluate_NumbersBeyondABound_UsesAndCountsThem()
     {
-        string rows = string.Concat(Enumerable.Range(2, 1_500).Select(half => $"{2 * half},well\n"));
+        string rows = string.Concat(Enumerable.Range(2, 1_500).Select(digits => $"12.{digits:0000},well\n"));
         var facts = await EvaluateAsync(DoseModel.BoundedAndWeighted(Folder), rows);
         Assert.InRange((double)facts["loss"]!, 0, 1e-4);
         Assert.Equal(
-            "'dose' does not fit the schema in 1500 rows: line 2 has '4', above its maximum of 2. "
+            "'dose' does not fit the schema in 1500 rows: line 2 has '12.0002', above its maximum of 2. "
                 + "Such numbers are used as they are; blank those that stand for a missing value.",
             (string)Assert.Single(facts["warnings"]!.AsArray())!
         );

@@ -80,7 +80,7 @@ public sealed class TableModelTests : FolderTests
 
     [Theory]
     [InlineData(3)]
-    [InlineData(-1)]
+    [InlineData(-2)]
     public void Answer_NumberOutOfBounds_IsANumber(int dose)
     {
         Save(

@@ -24,6 +24,8 @@ public sealed class UnusableInputTests : FolderTests
     [InlineData("1,East,clerk", "1,B,clerk", """{"ward": {"codes": {"East": "B"}}}""")]
     [InlineData("high,A,clerk", ",A,clerk", """{"dose": {"missing": ["high"]}}""")]
     [InlineData("-999,A,clerk", ",A,clerk", """{"dose": {"missing": ["-999"]}}""")]
+    [InlineData("9998,A,clerk", ",A,clerk", """{"dose": {"missing": ["9998"]}}""")]
+    [InlineData("-88,A,clerk", ",A,clerk", """{"dose": {"missing": ["-88"]}}""")]
     [InlineData("1,A,C", "1,A,clerk", """{"job": {"codes": {"C": "clerk"}}}""")]
     public async Task Predict_UnusableCell_IsRefusedUntilAMappingExplainsIt(string row, string meant, string fields)
     {
@@ -36,6 +38,20 @@ public sealed class UnusableInputTests : FolderTests
 
         string mapping = Folder.Write("mapping.json", $$"""{"fields": {{fields}} }""");
         Assert.Equal(expected, await PredictAsync(Network(), $"{Table(row)},mapping={mapping}"));
+    }
+
+    [Fact]
+    public async Task Predict_ColumnInAnotherUnit_IsRefusedUntilAMappingConvertsIt()
+    {
+        string[] expected = await PredictAsync(Network(), Table("2,A,clerk"));
+        string mapping = Folder.Write("mapping.json", """{"fields": {"dose": {"factor": 0.001}}}""");
+
+        await SaysAsync(
+            "{file} seems to have a column in another unit than the model: {cell}, like most rows. Convert it, or give it a \"factor\" in a "
+                + "mapping and append ,mapping=FILE to the table's path.",
+            () => PredictAsync(Network(), Table("2000,A,clerk"))
+        );
+        Assert.Equal(expected, await PredictAsync(Network(), $"{Table("2000,A,clerk")},mapping={mapping}"));
     }
 
     [Fact]

@@ -40,6 +40,19 @@ public sealed class StoredJobTests : FolderTests
     }
 
     [Fact]
+    public void Make_RunWhoseCopyOfTheSchemaHasAMisspeltProperty_Resumes()
+    {
+        string text = TextOf("linear", "'unit': 'g'");
+        var values = JobFile.Read(null, ["model=linear", $"schema={Folder["schema.json"]}"]);
+        Begin(Folder["run"], StoredJob.Make(Folder["run"], values, JobFactory.Make));
+        string copy = Folder["run", "inputs", "schema.json"];
+        File.WriteAllText(copy, File.ReadAllText(copy).Replace("\"unit\"", "\"missing\": [\"-9\"], \"unit\"", StringComparison.Ordinal));
+
+        Assert.Throws<InvalidDataException>(() => Tables.TableSchema.Read(copy));
+        Assert.Equal(text, StoredJob.Make(Folder["run"], values, JobFactory.Make).Text);
+    }
+
+    [Fact]
     public void Make_RestoredRunWhoseSchemaIsGone_ResumesWithItsCopy()
     {
         string text = TextOf("linear", "'unit': 'g'");

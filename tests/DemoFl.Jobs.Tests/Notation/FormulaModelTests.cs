@@ -59,7 +59,7 @@ public sealed class FormulaModelTests : InMemoryFolderTests
     [Theory]
     [InlineData("regression | formula=y ~ treated + treated:dose")]
     [InlineData("regression | formula=y ~ x | weights=v | derive=v = w")]
-    [InlineData($"{Binomial}cbind(yes, no) ~ x | derive=yes = events; no = trials - events")]
+    [InlineData($"{Binomial}cbind(hits, misses) ~ x | derive=hits = events; misses = trials - events")]
     [InlineData("cox | formula=Surv(time, flag) ~ arm * strata(sex)")]
     public async Task Ask_AtStrict_EqualsAudited(string job)
     {
@@ -69,6 +69,14 @@ public sealed class FormulaModelTests : InMemoryFolderTests
         }
 
         Assert.Equal(FiguresOf(await AskAsync(job)), FiguresOf(await Sites.AskAsync(job)));
+    }
+
+    [Fact]
+    public async Task Ask_TrialsAtStrictWithoutDerive_NamesTheWholeRemedy()
+    {
+        var refusal = await Assert.ThrowsAnyAsync<FormatException>(() => Sites.AskAsync($"{Binomial}{Trials} ~ x"));
+
+        Assert.Contains("\"hits = events; misses = trials - events\" and write cbind(hits, misses)", refusal.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Fewer than ten rows have an x above 2.92.</summary>

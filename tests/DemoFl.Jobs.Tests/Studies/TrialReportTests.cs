@@ -11,6 +11,7 @@ public sealed partial class TrialReportTests
 {
     [Theory]
     [InlineData("cox", "CNSR")]
+    [InlineData("cox", "alive")]
     [InlineData("survival", "os_censored")]
     public void Ask_EventNamedLikeCensoring_IsRefusedUntilItsValueIsNamed(string task, string column)
     {

@@ -68,16 +68,45 @@ public sealed class MisreadingTests : ValueTests
         Assert.Equal(66, Mean(ReadForJob(Column(Weights), answered, hasEpsilon: true)));
     }
 
-    [Fact]
-    public void Read_TableInAnotherUnitWhoseQuestionIsOpen_IsRefused()
+    [Theory]
+    [InlineData("e3", "0.001")]
+    [InlineData("e-2", "100")]
+    public void Read_TableInAnotherUnitWhoseQuestionIsOpen_IsRefused(string exponent, string factor)
     {
         var draft = Describe(Column(Weights, times: 5));
-        string grams = Column(Weights.Replace("|", "000|", StringComparison.Ordinal) + "000", times: 5);
-        var extended = SchemaExtension.Of(grams, draft).Schema;
+        string other = Column(Weights.Replace("|", $"{exponent}|", StringComparison.Ordinal) + exponent, times: 5);
+        var extended = SchemaExtension.Of(other, draft).Schema;
 
-        Assert.Matches("open question about another unit", Told(grams, extended));
-        Assert.Equal(66, Mean(ReadForJob(grams, extended, "{'factor': 0.001}")), 9);
+        Assert.Matches("open question about another unit", Told(other, extended));
+        Assert.Equal(66, Mean(ReadForJob(other, extended, $"{{'factor': {factor}}}")), 9);
     }
+
+    [Fact]
+    public void Read_QuestionThatAnAnalystAimsAtARow_TellsNothingAboutIt()
+    {
+        string path = Column($"{Weights}|335");
+
+        Assert.Contains(335, ReadForJob(path, Asking("Is 335 a value, or a missing-value code?")));
+        Assert.Equal(Told(path, Beyond("33.4")), Told(path, Beyond("33.6")));
+
+        TableSchema Beyond(string bound) => Asking($"All of one table\\u0027s values lie far beyond {bound}, and count as written");
+        TableSchema Asking(string question) => Schema($"{Number}, 'question': '{question}'");
+    }
+
+    [Fact]
+    public void Read_FractionsInAColumnOfPercent_AreRefusedUntilTheyAreConverted()
+    {
+        var schema = Schema(Number + ", 'unit': '%'");
+        string path = Column("0." + Weights.Replace("|", "|0.", StringComparison.Ordinal));
+
+        Assert.Matches("seems to have fractions", Told(path, schema));
+        Assert.Equal(66, Mean(ReadForJob(path, schema, "{'factor': 100}")), 9);
+        Assert.Equal(0.66, Mean(ReadForJob(path, schema, "{'asWritten': true}")), 9);
+    }
+
+    [Fact]
+    public void Read_CodeInManyRowsAboveAGap_IsRefused() =>
+        Assert.Matches("missing-value code", Told(Column("41|42|44|47|50|52|55|58|99", times: 10), Schema(Number)));
 
     [Theory]
     [InlineData(Number, Weights + "|-999", "{}", "missing-value code")]
@@ -128,6 +157,7 @@ public sealed class MisreadingTests : ValueTests
 
     [Theory]
     [InlineData("'Mild', 'Severe'", "None")]
+    [InlineData("'1-2', '3-5'", "None")]
     [InlineData("'EU', 'AS'", "NA")]
     [InlineData("'+', '++'", "-")]
     public void Read_MarkerThatCouldBeACategory_IsRefusedUntilItIsDeclared(string categories, string marker)
@@ -189,6 +219,7 @@ public sealed class MisreadingTests : ValueTests
     [Theory]
     [InlineData("x,y,z\n---,---,---\n1,2,a\n3,4,b\n")]
     [InlineData("x,y,z\n-,-,-\n1,2,a\n3,4,b\n")]
+    [InlineData("x,y,z\n1,2,a\n--,--,--\n3,4,b\n")]
     [InlineData("x,y,z\n-,-,\n1,2,a\n3,4,b\n")]
     [InlineData("x,y,z\n--,-,--\n1,2,a\n3,4,b\n\n(2 rows affected)\n")]
     [InlineData("x;y;z\n===;===;===\n1;2;a\n3;4;b\n===;===;===\n")]

@@ -72,6 +72,15 @@ internal sealed class Cohort
     private static void RequireListed(Analysis analysis, RowExpression[] listed)
     {
         var derived = analysis.Scope.Derived.Select(column => column.Key).ToHashSet();
+        if (analysis is GlmAnalysis { TrialCounts: [var events, var others] } && !derived.IsSupersetOf([events.Key, others.Key]))
+        {
+            throw new ExpressionException(
+                $"cbind({events.Name}, {others.Name})",
+                "at level strict, these counts weight the rows, so the cohort must list both; "
+                    + $"set derive to \"hits = {events.Name}; misses = {others.Name}\" and write cbind(hits, misses), or ask in a plan"
+            );
+        }
+
         var computed = analysis.Variables.Concat(listed).Where(variable => variable.Column is null).Concat(analysis.Multipliers);
         if (computed.FirstOrDefault(variable => !derived.Contains(variable.Key)) is { } unlisted)
         {

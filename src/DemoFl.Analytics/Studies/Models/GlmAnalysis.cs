@@ -50,7 +50,10 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => _trials is null ? [_outcome, .. Predictors] : Predictors;
 
-    public override IEnumerable<RowExpression> Multipliers => [.. _trials?.Counts ?? [], .. base.Multipliers];
+    /// <summary>The two counts of a <c>cbind</c> outcome; empty for any other.</summary>
+    public RowExpression[] TrialCounts => _trials?.Counts ?? [];
+
+    public override IEnumerable<RowExpression> Multipliers => [.. TrialCounts, .. base.Multipliers];
 
     public override IEnumerable<RowExpression> RowFactors => _trials is null ? base.RowFactors : [.. base.RowFactors, _trials.Total];
 

@@ -85,7 +85,14 @@ internal sealed class DataCheck
         _acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
         var stored = path is null ? mapping : check.Mapping;
         string? needed = stored is { IsEmpty: false } ? path ?? given : null;
-        _acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(_schema), check), needed);
+        _acceptance.Keep(parsed, table, StoredCheck.Of(table.Path, parsed.GetRequiredValue(_schema), check));
+
+        // A table that does not fit without a mapping still needs the one that it had.
+        if (needed is not null || (check.Fits && check.Proposals.IsEmpty))
+        {
+            _acceptance.KeepMapping(parsed, table, needed);
+        }
+
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
         TableRemarks.Record(parsed.GetValue(_json) ? check.Diagnostics : []);
         var facts = DiagnosticJson.AddTo(FactsOf(check), check.Diagnostics);

@@ -78,13 +78,21 @@ internal sealed class SchemaAcceptance
         }
     }
 
-    /// <summary>Keeps the findings about an accepted schema for the owner's page, and the path of its mapping.</summary>
-    public void Keep(ParseResult parsed, OwnTable table, StoredCheck check, string? mapping)
+    /// <summary>Keeps the findings about an accepted schema for the owner's page.</summary>
+    public void Keep(ParseResult parsed, OwnTable table, StoredCheck check)
+    {
+        if (!parsed.GetValue(_skip))
+        {
+            TryWrite(PlaceOf(parsed, table), check.Write);
+        }
+    }
+
+    /// <summary>Keeps the path of the mapping that the table needs; null if it needs none.</summary>
+    public void KeepMapping(ParseResult parsed, OwnTable table, string? mapping)
     {
         if (!parsed.GetValue(_skip))
         {
             var place = PlaceOf(parsed, table);
-            TryWrite(place, check.Write);
             if (Directory.Exists(Path.GetDirectoryName(place.InState)))
             {
                 TryWrite(place.InState, book => CheckedMapping.Write(book, file: null));

@@ -20,8 +20,9 @@ internal sealed partial class AdditivityCheck(Trials trials, MarkedFunction mark
     private const int RandomRepeats = 12;
 
     private const string Remedy =
-        "Return sums and counts instead of means or extremes, and pass centres, scales, bin edges and fill values as arguments. If one "
-        + "term for each site is meant, as in a stratified model, declare that with by_site in the function's mark, or BySite in C#.";
+        "Return unrounded sums and counts instead of means or extremes, and pass centres, scales, bin edges and fill values as arguments. "
+        + "If one term for each site is meant, as in a stratified model, declare that with by_site in the function's mark, or BySite "
+        + "in C#.";
 
     private Task<Trial?>? _withoutRows;
 

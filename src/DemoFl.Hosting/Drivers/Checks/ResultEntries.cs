@@ -28,6 +28,8 @@ internal sealed class ResultEntries
 
     public IEnumerable<string> Names => _entries.Keys;
 
+    public bool AreZero => _entries.Values.All(entry => Array.TrueForAll(entry.Cells, cell => cell == 0));
+
     /// <summary>Null for a name that the result lacks.</summary>
     public ResultEntry? this[string name] => _entries.GetValueOrDefault(name);
 

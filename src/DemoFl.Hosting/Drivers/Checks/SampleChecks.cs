@@ -138,7 +138,14 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
             DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(function, text));
         }
 
-        if (isDue)
+        // Zeros add up whatever the function computes, so they do not use up its checks.
+        bool showsNothing = splits is not [] && HasSums(facts.Mark) && new ResultEntries(result.Value).AreZero;
+        if (isDue && showsNothing)
+        {
+            string text = $"{function} gives only zeros on the sample, so nothing shows whether its result is a sum.";
+            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(function, text));
+        }
+        else if (isDue)
         {
             string form = CallForm.DigestOf(trials.Fresh);
             _passed.TryAdd(form, []);

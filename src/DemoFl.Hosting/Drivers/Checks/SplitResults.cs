@@ -82,8 +82,8 @@ internal readonly record struct SplitCell(ResultEntry Entry, int Index, double F
 
     public bool IsSameInParts => Is(First) && Is(Second);
 
-    /// <summary>Whether the whole has about half of the parts' sum, as a mean, a variance or a maximum has.</summary>
-    public bool IsLikeMean => !AddsUp && Whole / (First + Second) is > 0.35 and < 0.65;
+    /// <summary>Whether the whole has about half of the parts' sum, as a mean has, or a third, as a standard error has.</summary>
+    public bool IsLikeMean => !AddsUp && Whole / (First + Second) is > 0.15 and < 0.65;
 
     public bool Is(double value) => Entry.AreClose(Whole, value, ResultEntry.Tight);
 

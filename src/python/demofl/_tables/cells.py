@@ -24,6 +24,10 @@ _SECONDS = {
     "minutes min mins": 60, "hours hour hrs h": 3600, "days day d": 86400, "weeks week": 604800, "months month mo": 2629800,
     "years year yrs yr y": 31557600}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
+_CODES = {
+    -1, -7, -8, -9, -77, -88, -98, -99, -777, -888, -998, -999, -9999, -99999, -999999, -99.9, -999.9, -9999.9, -32768,
+    9, 77, 88, 99, 777, 888, 997, 998, 999, 7777, 8888, 9998, 9999, 99999, 999999, 9999999, 99999999, 99.9, 999.9, 9999.9}
+_OTHER_UNIT_RATIO = 10
 _FEW_ROWS = 10
 _LARGEST_SHARE_OF_ONE_RARE = 0.05
 _LARGEST_SHARE_OF_ALL_RARE = 0.9
@@ -54,6 +58,8 @@ def read_column(table: Any, field: _Field) -> List[Any]:
             _require_rare([cell for cell in cells if known[cell][1]], len(cells), field)
     except (TypeError, ValueError) as error:
         raise ValueError(f"Column {name!r}: {error}. Correct the value, or mark it as missing.") from error
+    if read is _number:
+        _require_same_unit([known[cell][0] for cell in cells], field)
     violations: Dict[str, List[Any]] = {}
     for cell in cells:
         if violation := known[cell][1]:
@@ -82,6 +88,8 @@ def _number(text: str, field: _Field) -> _Cell:
         raise ValueError(f"{text!r} is not a finite number")
     if any(value == _parse(_plain(code, field)) or value == _parse(code) for code in field.get("missingValues", [])):
         return None, None
+    if _is_in_missing_range(value, field):
+        return None, None
     if field["type"] == "integer" and not value.is_integer():
         return value, f"which is not an integer. {_USED}"
     if _is_missing_code(value, bounds):
@@ -94,12 +102,27 @@ def _number(text: str, field: _Field) -> _Cell:
 
 
 def _is_missing_code(value: float, bounds: Dict[str, float]) -> bool:
-    """A number of nines beyond a bound, which has an impossible sign, or more than twice the size of either bound."""
-    low = bounds.get("minimum", bounds.get("exclusiveMinimum", -math.inf))
-    high = bounds.get("maximum", bounds.get("exclusiveMaximum", math.inf))
-    if low <= value <= high or not value.is_integer() or set(str(abs(int(value)))) != {"9"}:
+    """A common code beyond a bound, which has an impossible sign, or more than twice the size of either bound."""
+    low, high = _range_of(bounds)
+    if low <= value <= high or value not in _CODES:
         return False
     return value < 0 <= low or abs(value) > 2 * max(abs(bound) for bound in (low, high) if math.isfinite(bound))
+
+
+def _range_of(bounds: Dict[str, float]) -> Tuple[float, float]:
+    return bounds.get("minimum", bounds.get("exclusiveMinimum", -math.inf)), bounds.get("maximum", bounds.get("exclusiveMaximum", math.inf))
+
+
+def _is_in_missing_range(value: float, field: _Field) -> bool:
+    return any(low <= value <= high for low, high in map(_range_of, field.get("missingRanges", [])))
+
+
+def _require_same_unit(numbers: List[Optional[float]], field: _Field) -> None:
+    low, high = _range_of(field.get("constraints", {}))
+    largest = max(abs(high), abs(low) if math.isfinite(low) else 0)
+    far = sum(number is not None and number > _OTHER_UNIT_RATIO * largest for number in numbers)
+    if far >= _FEW_ROWS and 2 * far > len(numbers):
+        raise ValueError(f"Column {field['name']!r} lies far above its maximum of {high:g} in most rows. Convert it to the model's unit.")
 
 
 def _require_rare(unknown: List[Any], rows: int, field: _Field) -> None:
@@ -126,9 +149,11 @@ def _category(text: str, field: _Field) -> _Cell:
     names = [own[0] for own in spellings]
     if exact := [code for code, own in enumerate(spellings) if text in own]:
         return exact[0], None
-    if _is_marker(text, field):
+    alike = [code for code, name in enumerate(names) if _key(name) == _key(text)]
+    is_category_none = text.lower() == "none" and len(alike) == 1 and text not in field.get("missingValues", [])
+    if (_is_marker(text, field) and not is_category_none) or _is_in_missing_range(_parse(text), field):
         return None, None
-    if len(alike := [code for code, name in enumerate(names) if _key(name) == _key(text)]) == 1:
+    if len(alike) == 1:
         return alike[0], None
     for code, words in enumerate(_ANSWERS if field["type"] == "boolean" else ()):
         if text.lower() in words and (len(text) > 1 or text.isdigit() or names[code].lower() in words):
