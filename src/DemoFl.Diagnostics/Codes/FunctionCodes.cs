@@ -53,8 +53,8 @@ internal static class FunctionCodes
     public static readonly DiagnosticCode ChecksIncomplete = new(
         "checks-incomplete",
         Analyst,
-        "A site function gives no result on the sample or on its parts, or only zeros, so it is not fully checked for mistakes.",
-        "Give a `sample` with rows that it uses, or compare a rehearsal with the result on the pooled rows."
+        "A site function gives no result on the sample or on its parts, so some checks for mistakes were left out.",
+        "Give a `sample` on which it runs, or compare a rehearsal with the result on the pooled rows."
     )
     {
         Severity = DiagnosticSeverity.Note,

@@ -31,7 +31,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["random draws"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 0.3)]),
             ["sizes of folds"] = ("", table => [.. Counts([.. Known(table, "age").Select((_, row) => row % 7.0)])]),
             ["bootstrap of a sum"] = ("", table => [Resampled(Known(table, "age")).Sum()]),
-            ["rare random events"] = ("", table => [table.Rows, Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
+            ["rare random events"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
             ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 7.0)]),
             ["bootstrap of a mean"] = ("not-a-sum", table => [Resampled(Known(table, "age")).Average()]),
             ["random standard error"] = ("not-a-sum", table => [(0.9 + (0.2 * Random.Shared.NextDouble())) / Math.Sqrt(table.Rows)]),
@@ -98,7 +98,6 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
 
         Assert.Empty(await CallAsync(checks, _ => [0], ArrayValue.Of(200.5)));
         Assert.Empty(await CallAsync(checks, _ => [0], ArrayValue.Of(150.5)));
-        Assert.Contains(_found, found => found.Code == "checks-incomplete");
         Assert.Equal("not-a-sum", await CallAsync(checks, run => Cases["mean"].Function(run.Table ?? _sample), ArrayValue.Of(60.5)));
     }
 

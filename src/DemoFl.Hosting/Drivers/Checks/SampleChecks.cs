@@ -140,12 +140,7 @@ internal sealed class SampleChecks(ISampleSite site, SampleSplit[] splits)
 
         // Zeros add up whatever the function computes, so they do not use up its checks.
         bool showsNothing = splits is not [] && HasSums(facts.Mark) && new ResultEntries(result.Value).AreZero;
-        if (isDue && showsNothing)
-        {
-            string text = $"{function} gives only zeros on the sample, so nothing shows whether its result is a sum.";
-            DiagnosticSink.Report(FunctionCodes.ChecksIncomplete.Of(function, text));
-        }
-        else if (isDue)
+        if (isDue && !showsNothing)
         {
             string form = CallForm.DigestOf(trials.Fresh);
             _passed.TryAdd(form, []);
