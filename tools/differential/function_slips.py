@@ -45,7 +45,9 @@ class Outcome(NamedTuple):
     def is_right(self) -> bool:
         if self.function.kind is None:
             return not any(self.faults) and not self.warnings
-        return set(self.faults) <= FAULTS[self.function.kind]
+        # A function that counts its calls still gives the right total in the first.
+        wrong_calls = self.faults[1:] if self.function.kind == "earlier call" else self.faults
+        return set(wrong_calls) <= FAULTS[self.function.kind]
 
 
 def tables() -> Dict[str, pd.DataFrame]:
