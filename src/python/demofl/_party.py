@@ -13,10 +13,13 @@ import sys
 import threading
 import time
 from pathlib import Path
+from typing import Any
 
 from ._command.program import POLL_SECONDS
-from ._hooks import KeepsState, SavesStart, supports
+from ._hooks import KeepsState, SavesStart, needs_state_file, supports
 from ._serving.hosting import Host
+from ._serving.job_states import JobStates
+from ._serving.resumed_party import ResumedParty
 from ._user_code.reporting import explain, forward_warnings
 from ._user_code.trainers import trainer_of
 from .errors import Error
@@ -30,6 +33,13 @@ def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event
     closed.set()
     time.sleep(_EXIT_SECONDS if loaded.is_set() else 0)
     os._exit(0)
+
+
+def _keep_state(trainer: Any, path: Path, resume: bool) -> None:
+    if supports(trainer, KeepsState):
+        trainer.keep_state(str(path), resume)
+    if needs_state_file(trainer):
+        JobStates.of(trainer).in_folder = ResumedParty(path.with_suffix(""), resume)
 
 
 def main(spec: str, start: str) -> None:
@@ -51,8 +61,8 @@ def main(spec: str, start: str) -> None:
     with Host(parallel=False, accept_failures=False) as host:
         host.warnings.prints_notes = False  # the run has them from the node
         address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
-        if (state := os.environ.get("DEMOFL_PARTY_STATE")) and supports(trainer, KeepsState):
-            trainer.keep_state(state, os.environ.get("DEMOFL_PARTY_RESUMES") == "1")
+        if state := os.environ.get("DEMOFL_PARTY_STATE"):
+            _keep_state(trainer, Path(state), resume=os.environ.get("DEMOFL_PARTY_RESUMES") == "1")
         if start:
             Path(start).parent.mkdir(parents=True, exist_ok=True)
             trainer.save_start(start)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import pickle
+import weakref
 from pathlib import Path
 from typing import Any, Mapping, Set
 
@@ -10,11 +12,14 @@ import numpy as np
 
 from .._serving.round_states import RoundStates
 from .._serving.snapshots import Attributes
-from .._serving.stored_attributes import StoredAttributes
+from .._serving.stored_attributes import StoredAttributes, pickled_containers
 from .._user_code.state_file import dumps
 from .._vectors import sha256_of
 from ..strategy import Round, Strategy
 from ..trainer import Parameters
+
+_last_strategies: weakref.WeakValueDictionary[Path, Any] = weakref.WeakValueDictionary()
+"""The strategy that last stepped in each folder. It still has the attributes that could not be stored."""
 
 
 class ResumedStrategy:
@@ -22,9 +27,11 @@ class ResumedStrategy:
 
     def __init__(self, strategy: Strategy, folder: Path, has_stepped: bool) -> None:
         self._strategy = strategy
+        self._folder = folder.resolve()
         self._states = RoundStates(folder / "local" / "_strategy")  # no party has this name
         self._attributes = Attributes(strategy, has_inner=True)
         self._awaits_state = has_stepped
+        self._first_containers = pickled_containers(strategy)
 
     def step(self, model: Parameters, mean: Parameters, round: Round) -> Mapping[str, np.ndarray]:
         received = sha256_of(model)
@@ -43,17 +50,26 @@ class ResumedStrategy:
         return result
 
     def _save(self, mark: str) -> None:
+        containers = pickled_containers(self._strategy)
+        changed = {name for name, content in containers.items() if content != self._first_containers.get(name)}
         try:
-            pickled = dumps(StoredAttributes.of(self._strategy, self._attributes.changed))
+            pickled = dumps(StoredAttributes.of(self._strategy, self._attributes.changed | changed))
         except TypeError:
             pickled = b""
         self._states.write(mark, pickled)
+        with contextlib.suppress(TypeError):  # no weak reference to it is possible
+            _last_strategies[self._folder] = self._strategy
 
     def _load(self, model: str) -> bool:
         pickled = self._states.recover(lambda received: received != model)
         if not pickled:
             return False
-        if lost := pickle.loads(pickled).put(self._strategy):
+        stored = pickle.loads(pickled)
+        if stored.unstored and _last_strategies.get(self._folder) is not self._strategy:
+            raise ValueError(
+                f"the run cannot be resumed with a new strategy, because '{stored.unstored[0]}' cannot be pickled; resume with the "
+                "run's own strategy, or begin a new run")
+        if lost := stored.put(self._strategy):
             raise ValueError(f"the run cannot be resumed, because the new strategy has no '{lost[0]}' yet; create it in __init__")
         return True
 

@@ -51,11 +51,11 @@ class ResumedParty:
     def _put(self, state: Any, trainer: Any, has_worked: bool) -> None:
         if isinstance(state, _NotStored):
             if not has_worked:
-                raise ValueError(
-                    f"the run cannot be resumed with a new trainer, because its state could not be stored: {state.reason}. Resume with "
-                    f"the run's own trainers, or restore the state yourself and delete {self._states.path}")
+                raise self._refusal(state.reason)
         elif not isinstance(state, StoredAttributes):
             trainer.load_party_state(state)
+        elif state.unstored and not has_worked:
+            raise self._refusal(f"'{state.unstored[0]}' cannot be pickled")
         elif lost := state.put(state_holder(trainer)):
             warn(
                 "local-state-missing", lost[0],
@@ -63,3 +63,8 @@ class ResumedParty:
                 "makes it anew, create it in __init__.")
         if supports(trainer, NotesResume):
             trainer._note_resume()
+
+    def _refusal(self, reason: str) -> ValueError:
+        return ValueError(
+            f"the run cannot be resumed with a new trainer, because its state could not be stored: {reason}. Resume with the run's "
+            f"own trainers, or restore the state yourself and delete {self._states.path.with_suffix('.*')}")

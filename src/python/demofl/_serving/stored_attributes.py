@@ -1,19 +1,24 @@
 """Carries the attributes that rounds have changed from a user's object to its like in another process.
 
-Only values travel: numbers, texts, arrays, and the state dicts of PyTorch's modules and optimisers. An unpickled optimiser would train its
-own copy of the module, so each state dict goes into the object that the new holder has in that place.
+Values are pickled, except PyTorch's modules and optimisers. An unpickled optimiser would train its own copy of the module, so their state
+dicts go into the objects that the new holder has in those places.
 """
 
 from __future__ import annotations
 
 import collections
+import contextlib
+import io
 import numbers
 import sys
-from typing import Any, Dict, Iterable, List, Mapping, NamedTuple
+from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Tuple
 
+from .._user_code.state_file import dumps
 from .snapshots import _MAX_DEPTH, _is_of_optimization, _place_of, _restore, _save, _Saved, _trained_parts, is_inner
 
 _SEQUENCES = (list, tuple, set, collections.deque)
+_MADE_ANEW = ("torch.utils.", "logging", "tqdm", "_thread")
+"""The packages whose objects are no state, such as a data loader or a lock."""
 
 
 class StoredAttributes(NamedTuple):
@@ -21,20 +26,24 @@ class StoredAttributes(NamedTuple):
 
     values: Dict[str, Any]
     state_dicts: Dict[str, List[Any]]
+    unstored: Tuple[str, ...] = ()
+    """The attributes that cannot be pickled."""
 
     @staticmethod
     def of(holder: Any, names: Iterable[str]) -> StoredAttributes:
-        """Other objects, such as a data loader or an open file, are taken to be made anew."""
         stored = StoredAttributes({}, {})
-        for name in names:
+        unstored = []
+        for name in sorted(names):  # an object before its attributes
             attributes, key = _place_of(holder, name)
-            if key not in attributes:
+            if key not in attributes or _is_made_anew(attributes[key]):
                 continue
             if parts := _parts_of(attributes[key], 0):
                 stored.state_dicts[name] = [_save(part).content for part in parts]
-            elif _is_plain(attributes[key]):
+            elif _is_plain(attributes[key]) or _can_be_pickled(attributes[key]):
                 stored.values[name] = attributes[key]
-        return stored
+            else:
+                unstored.append(name)
+        return stored._replace(unstored=tuple(unstored))
 
     def put(self, holder: Any) -> List[str]:
         """Returns the names that the holder has no place for, because it makes their objects only in a round."""
@@ -58,6 +67,16 @@ class StoredAttributes(NamedTuple):
         return sorted(lost)
 
 
+def pickled_containers(holder: Any) -> Dict[str, bytes]:
+    """The dicts and lists of objects among the holder's attributes. Only their pickles show a change within such an object."""
+    pickles = {}
+    for name, value in getattr(holder, "__dict__", {}).items():
+        if isinstance(value, (Mapping, *_SEQUENCES)) and not _is_plain(value) and not _parts_of(value, 0):
+            with contextlib.suppress(Exception):
+                pickles[name] = dumps(value)
+    return pickles
+
+
 def _parts_of(value: Any, depth: int) -> List[Any]:
     """The PyTorch modules, optimisers and schedulers that a value is or holds."""
     torch = sys.modules.get("torch")
@@ -69,6 +88,18 @@ def _parts_of(value: Any, depth: int) -> List[Any]:
         items = value.values() if isinstance(value, dict) else value
         return [part for item in items for part in _parts_of(item, depth + 1)]
     return list(_trained_parts(value, depth))
+
+
+def _is_made_anew(value: Any) -> bool:
+    return isinstance(value, io.IOBase) or any(kind.__module__.startswith(_MADE_ANEW) for kind in type(value).__mro__)
+
+
+def _can_be_pickled(value: Any) -> bool:
+    try:
+        dumps(value)
+    except Exception:  # a class may refuse with any error, which must not end a run that is never resumed
+        return False
+    return True
 
 
 def _is_plain(value: Any, depth: int = 0) -> bool:

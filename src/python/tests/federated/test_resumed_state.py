@@ -1,9 +1,11 @@
 """A run that fails and is resumed with new objects ends like one that was not interrupted."""
 
+import dataclasses
 import os
 import shutil
 import threading
 import warnings
+from pathlib import Path
 
 import numpy as np
 import pytest
@@ -11,6 +13,7 @@ from parties import leaves_nothing, patient_jobs  # noqa: F401
 from test_flower import NumPyClient, app_of, needs_flower, reply
 
 import demofl
+from demofl._command import program
 from demofl.flower import FlowerTrainer
 
 pytestmark = pytest.mark.filterwarnings("error::demofl.RunWarning")
@@ -86,7 +89,24 @@ def app(aim):
     return FlowerTrainer(app_of(train))
 
 
-@pytest.mark.parametrize("make", [Client, Trainer, pytest.param(app, marks=needs_flower)])
+@dataclasses.dataclass
+class Velocity:
+    value: float = 0.0
+
+
+class LazyClient(NumPyClient):
+    def __init__(self, aim):
+        self.aim = aim
+        self.velocity = None
+
+    def fit(self, parameters, config):
+        fail_once(config["server-round"], self.aim)
+        self.velocity = self.velocity or Velocity()
+        self.velocity.value = 0.9 * self.velocity.value + self.aim - parameters[0]
+        return [parameters[0] + 0.05 * self.velocity.value], 20, {}
+
+
+@pytest.mark.parametrize("make", [Client, LazyClient, Trainer, pytest.param(app, marks=needs_flower)])
 @pytest.mark.parametrize("are_new", [True, False])
 def test_a_party_continues_from_its_last_committed_round(make, are_new):
     parties = list(map(make, AIMS))
@@ -95,6 +115,42 @@ def test_a_party_continues_from_its_last_committed_round(make, are_new):
     result = demofl.run(list(map(make, AIMS)) if are_new else parties, resume=True, **SETTINGS)
 
     assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
+
+
+PARTY = """
+import numpy as np
+
+class NumPyClient:
+    __module__ = "flwr.client"
+
+    def evaluate(self, parameters, config):
+        pass
+
+NumPyClient.evaluate.__module__ = NumPyClient.__module__
+
+class Client(NumPyClient):
+    velocity = 0.0
+
+    def get_parameters(self, config):
+        return [np.zeros(1)]
+
+    def fit(self, parameters, config):
+        self.velocity = 0.9 * self.velocity + 10 - parameters[0]
+        return [parameters[0] + 0.05 * self.velocity], 20, {}
+
+trainer = Client()
+"""
+
+
+def test_the_command_resumes_with_the_state_of_a_trainer_in_a_file():
+    Path("party.py").write_text(PARTY)
+    command = ["run", "--trainer=party.py:trainer", "--folder=run", "--set=parties=3"]
+    program.ask(*command, "--set=rounds=2")
+
+    program.ask(*command, f"--set=rounds={ROUNDS}", "--resume")
+
+    model = demofl.safetensors.load(str(max(Path("run/checkpoints").glob("*.safetensors"))))
+    assert model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
 
 
 class Locked(Trainer):
@@ -115,11 +171,18 @@ class Locked(Trainer):
         self.velocity = state.velocity
 
 
-def test_new_trainers_are_refused_a_state_that_could_not_be_stored():
-    interrupt(list(map(Locked, AIMS)))
+class LockedClient(Client):
+    def fit(self, parameters, config):
+        self.state = Locked.State(self.velocity)
+        return super().fit(parameters, config)
+
+
+@pytest.mark.parametrize("make", [Locked, LockedClient])
+def test_new_trainers_are_refused_a_state_that_could_not_be_stored(make):
+    interrupt(list(map(make, AIMS)))
 
     with pytest.raises(demofl.Error, match="cannot be resumed with a new trainer"):
-        demofl.run(list(map(Locked, AIMS)), resume=True, **SETTINGS)
+        demofl.run(list(map(make, AIMS)), resume=True, **SETTINGS)
 
 
 class Stateless(NumPyClient):
@@ -140,11 +203,47 @@ class Momentum:
         return {"0": model["0"] + 0.05 * self.velocity}
 
 
-def test_a_new_strategy_gets_the_attributes_of_the_last_one():
-    parties = list(map(Stateless, AIMS))
-    interrupt(parties, strategy=Momentum())
+class MomentumByTensor:
+    def __init__(self):
+        self.velocities = {}
 
-    result = demofl.run(parties, strategy=Momentum(), resume=True, **SETTINGS)
+    def step(self, model, mean, round):
+        velocity = self.velocities.setdefault("0", Velocity())
+        velocity.value = 0.9 * velocity.value + mean["0"]
+        return {"0": model["0"] + 0.05 * velocity.value}
+
+
+class PreparedMomentum(MomentumByTensor):
+    def __init__(self):
+        self.velocities = {"0": Velocity()}
+
+
+class LockedMomentum(Momentum):
+    def step(self, model, mean, round):
+        self.state = Locked.State(self.velocity)
+        return super().step(model, mean, round)
+
+
+def test_an_attribute_that_cannot_be_pickled_needs_the_runs_own_strategy():
+    parties = list(map(Stateless, AIMS))
+    first = LockedMomentum()
+    interrupt(parties, strategy=first)
+    warnings.filterwarnings("ignore", ".*cannot be pickled")  # the report keeps the refused attempt
+
+    with pytest.raises((demofl.Error, ValueError), match="'state' cannot be pickled; resume with the run's own strategy"):
+        demofl.run(parties, strategy=LockedMomentum(), resume=True, **SETTINGS)
+
+    result = demofl.run(parties, strategy=first, resume=True, **SETTINGS)
+
+    assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
+
+
+@pytest.mark.parametrize("make", [Momentum, MomentumByTensor, PreparedMomentum])
+def test_a_new_strategy_gets_the_attributes_of_the_last_one(make):
+    parties = list(map(Stateless, AIMS))
+    interrupt(parties, strategy=make())
+
+    result = demofl.run(parties, strategy=make(), resume=True, **SETTINGS)
 
     assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)
 
