@@ -73,6 +73,21 @@ def test_a_module_of_opacus_trains_with_its_optimiser():
     assert_matches({name.removeprefix("_module."): array for name, array in update.parameters.items()}, expected)
 
 
+def test_the_call_that_first_imports_opacus_is_checked(tmp_path, monkeypatch):
+    (tmp_path / "opacus.py").touch()
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.delitem(sys.modules, "opacus", raising=False)
+
+    def steps():
+        import opacus  # noqa: F401
+
+        del sys.modules["opacus"]
+        torch.optim.SGD(GradSampleModule(nn.Linear(3, 2)).parameters(), 0.1).step()
+
+    with pytest.raises(ValueError, match="is no DPOptimizer"):
+        as_function(nn.Linear(3, 2), steps)
+
+
 class OwnSgd(torch.optim.SGD):
     """An optimiser from outside PyTorch."""
 

@@ -11,9 +11,12 @@ import sys
 import threading
 import traceback
 from contextlib import contextmanager
+from importlib.abc import MetaPathFinder
 from typing import Any, Callable, Iterable, Iterator, Set
 
+_threads_in_rounds: Set[int] = set()
 _watched_threads: Set[int] = set()
+"""Those of them that may use Opacus."""
 _installing = threading.Lock()
 
 
@@ -21,20 +24,42 @@ _installing = threading.Lock()
 def private_steps_only(modules: Iterable[Any] = ()) -> Iterator[None]:
     """A step of this thread raises ValueError if it would change parameters of Opacus without a DPOptimizer.
 
-    The steps are watched if Opacus is imported, because a round may call ``make_private``, or if one of the ``modules`` is prepared.
+    The steps are watched once Opacus is imported, because a round may call ``make_private``, or if one of the ``modules`` is prepared.
     """
     thread = threading.get_ident()
-    is_in_use = "opacus" in sys.modules or any(_is_prepared(module.parameters()) for module in modules)
-    if not is_in_use or "torch" not in sys.modules or thread in _watched_threads:
-        yield
-        return
+    is_outermost = thread not in _threads_in_rounds
     with _installing:
-        _watch_optimizers()
-    _watched_threads.add(thread)
+        if _import_watch not in sys.meta_path:
+            sys.meta_path.insert(0, _import_watch)
+        _threads_in_rounds.add(thread)
     try:
+        if "opacus" in sys.modules or any(_is_prepared(module.parameters()) for module in modules):
+            _watch({thread})
         yield
     finally:
-        _watched_threads.discard(thread)
+        if is_outermost:
+            with _installing:
+                _threads_in_rounds.discard(thread)
+                _watched_threads.discard(thread)
+
+
+class _ImportWatch(MetaPathFinder):
+    """Notices a round that is the first to import Opacus, and leaves the import to the other finders."""
+
+    def find_spec(self, fullname: str, path: Any = None, target: Any = None) -> None:
+        # PyTorch may be absent at first, but Opacus has imported it before its own later modules.
+        if fullname.partition(".")[0] == "opacus" and _threads_in_rounds:
+            _watch(_threads_in_rounds)
+
+
+_import_watch = _ImportWatch()
+
+
+def _watch(threads: Set[int]) -> None:
+    if hasattr(sys.modules.get("torch"), "optim"):
+        with _installing:
+            _watch_optimizers()
+            _watched_threads.update(threads)
 
 
 def _check(optimizer: Any, *_: Any) -> None:
