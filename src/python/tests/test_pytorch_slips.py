@@ -60,7 +60,7 @@ def test_slip_warns_once(keys, options, words):
 
 @pytest.mark.parametrize("dataset", [PAIRS, Augmented(X, Y)])
 def test_steps_that_never_reach_the_end_of_an_unshuffled_loader_are_refused(dataset):
-    with pytest.raises(ValueError, match="same first batches.*shuffle=True"):
+    with pytest.raises(ValueError, match="same first batches.*unless the dataset samples at random.*shuffle=True"):
         warnings_of((), data.DataLoader(dataset, 3), steps=2)
 
 

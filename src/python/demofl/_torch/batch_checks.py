@@ -51,8 +51,8 @@ class CheckedBatches:
         # Random augmentation changes the batches, but not the order of a sequential sampler.
         if loader is not None and _is_sequential(loader) and max(plan.index, plan.rounds) > 1:
             raise ValueError(
-                "with steps=, every round would train on the same first batches, and never on the rest of the data; pass shuffle=True "
-                "to the DataLoader")
+                "with steps=, every round would read the same first batches of indices, so unless the dataset samples at random, the rest "
+                "of the data would never be used; in either case, pass shuffle=True to the DataLoader")
         if self._checksum != 0:
             warn_if_repeated(
                 "same-first-batches", "",
