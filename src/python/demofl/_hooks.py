@@ -108,6 +108,11 @@ class HasStartMetadata(Protocol):
         """The metadata for a start file of these arrays."""
 
 
+class HasStartBuffers(Protocol):
+    def _start_buffers(self, arrays: Parameters) -> Parameters:
+        """The buffers that a start file needs beside these arrays."""
+
+
 class HasChecksums(Protocol):
     def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
         """Checksums of these tensors, as the model holds them."""

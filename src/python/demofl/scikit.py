@@ -29,6 +29,7 @@ class SklearnTrainer:
 
     Features must be dense and finite. The columns of DataFrames match by name, and those of arrays by position. A trainer with a
     DataFrame refuses a start file that names no columns, and any trainer one that was written with another penalty, loss or activation.
+    Arrays that :func:`demofl.run` gets as ``start`` are in the first party's order of columns.
 
     ``LogisticRegression``, ``LinearRegression``, ``Ridge``, ``Lasso`` and ``ElasticNet`` converge to the fit on the pooled data, by one
     Newton step in each round. Above 1,000 coefficients, L-BFGS takes over and needs more rounds. They warn of a job that sets ``epochs``,
@@ -179,6 +180,11 @@ class SklearnTrainer:
     def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
         """For a start file that is written from the user's arrays."""
         return _classes.with_classes({"frozen_fingerprint": fingerprint.text_of(self._original)}, _classes.given(self._classes))
+
+    def _start_buffers(self, arrays: Parameters) -> Parameters:
+        """The names of the columns, which the user's arrays have in this trainer's order."""
+        tensors = column_tensors(self._data.columns) if columns_of(arrays) is None else {}
+        return {name: np.zeros(shape) for name, shape in tensors.items()}
 
     def _take_keys(self, keys: Iterable[str]) -> None:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""

@@ -13,7 +13,7 @@ from typing import Any, Dict, Iterable, List, Mapping, Union
 import numpy as np
 
 from .. import safetensors
-from .._hooks import HasJobDefaults, HasStartMetadata, SavesStart, resolve_again, supports
+from .._hooks import HasJobDefaults, HasStartBuffers, HasStartMetadata, SavesStart, resolve_again, supports
 from .._nested import BRANCHES, flatten
 from .._serving.held_models import TRAINED
 from .._vectors import sha256_of
@@ -116,7 +116,8 @@ def save_start(start: Any, folder: Path, trainer: Any = None, file: str = START)
         metadata = trainer._start_metadata(arrays) if supports(trainer, HasStartMetadata) else {}
         if file == START and TRAINED and sha256_of(arrays) in TRAINED:
             metadata = {**metadata, "trained": "true"}
-        safetensors.save(str(folder / file), arrays, metadata=metadata)
+        buffers = trainer._start_buffers(arrays) if file == START and supports(trainer, HasStartBuffers) else {}
+        safetensors.save(str(folder / file), {**arrays, **buffers}, buffers=list(buffers) or None, metadata=metadata)
     elif supports(start, SavesStart):
         start.save_start(str(folder / file))
     else:
