@@ -51,6 +51,8 @@ public sealed class UnlikeOwnersTests : FolderTests
     [InlineData(70_000, 10_000, "refused")]
     [InlineData(0.07, 0.01, "refused")]
     [InlineData(340, 10, "refused")]
+    [InlineData(700, 100, "refused")]
+    [InlineData(400, 100, "warned")]
     public void Scales_OfThreeOwners_AreJudged(double centre, double spread, string expected)
     {
         string schema = new TableSchema([new("weight", FieldType.Number), new("cost", FieldType.Number)]).ToJson();

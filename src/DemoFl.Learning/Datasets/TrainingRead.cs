@@ -25,6 +25,12 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
     /// <summary>In standard deviations. Sites differ, but hardly by this much in every row.</summary>
     private const int FarDistance = 10;
 
+    /// <summary>As in the market. Skewed columns in one unit often have scales that differ tenfold.</summary>
+    private const int LargestScaleRatio = 15;
+
+    /// <summary>Fewer rows show no spread.</summary>
+    private const int FewestRowsOfScale = 10;
+
     /// <summary>The server shortens a long refusal, and must not lose its remedy.</summary>
     private const int NamesShown = 3;
 
@@ -85,6 +91,25 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
                 $"its values of {string.Join(", ", names)} all lie over {FarDistance} standard deviations from the mean in the job's "
                     + "table; convert them to that table's unit, or set schema in the job if they are right"
             );
+        }
+
+        var scaled = task.Schema.Inputs.Where((_, column) => all.Count >= FewestRowsOfScale && IsInOtherUnit(column));
+        names = [.. scaled.Take(NamesShown).Select(index => $"'{task.Schema.Fields[index].Name}'")];
+        if (names is not [])
+        {
+            throw new NoAnswerException(
+                $"its values of {string.Join(", ", names)} differ over {LargestScaleRatio}-fold in size and spread from those in the job's "
+                    + "table; convert them to that table's unit, or set schema in the job if they are right"
+            );
+        }
+
+        bool IsInOtherUnit(int column)
+        {
+            double mean = rows.Average(row => (double)all.FeaturesOf(row)[column]);
+            double variance = rows.Average(row => Math.Pow(all.FeaturesOf(row)[column] - mean, 2));
+            var own = new Scale(Math.Abs(mean), Math.Sqrt(variance));
+            var ofJob = new Scale(Math.Abs(scales.Means[column]), 1.0 / scales.Factors[column]);
+            return own.ShowsUnit && ofJob.ShowsUnit && (own.IsMultipleOf(ofJob) || ofJob.IsMultipleOf(own));
         }
 
         bool IsFar(int row, int column) =>
@@ -171,5 +196,16 @@ internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Cla
 
             return KeyedHashes.Of(sample.Key, values.Value).Any(sample.Hashes.Contains);
         }
+    }
+
+    /// <summary>A column's absolute mean and standard deviation.</summary>
+    private readonly record struct Scale(double Mean, double Spread)
+    {
+        /// <summary>False for a constant, and for a column that is mostly zero or whose spread comes from a few outliers.</summary>
+        public bool ShowsUnit => Spread > 0 && Spread <= 2 * Mean;
+
+        private double Size => Mean + Spread;
+
+        public bool IsMultipleOf(Scale other) => Spread > LargestScaleRatio * other.Spread && Size > LargestScaleRatio * other.Size;
     }
 }

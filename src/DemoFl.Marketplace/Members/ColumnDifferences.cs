@@ -17,6 +17,10 @@ internal sealed class ColumnDifferences
     private const double SuspectDistance = 1.6,
         EvidentDistance = 10;
 
+    /// <summary>A smaller ratio, as of g/l to g/dl, is evident if centre and scale have it, and the centres are this far apart.</summary>
+    private const double SmallestUnitRatio = 8,
+        SeparateDistance = 3;
+
     private const int CategoriesShown = 4;
 
     private readonly List<Difference> _ofUnits = [];
@@ -103,6 +107,9 @@ internal sealed class ColumnDifferences
             // A unit multiplies the size of the values as well as their scale. A count that is mostly zero shows neither.
             bool isMostlyZero = low.Usual == Usual.None || (field.Type == FieldType.Integer && SizeOf(low.Usual) <= 1);
             bool isMultiple = isWider && !isMostlyZero && SizeOf(high.Usual) > LargestScaleRatio * SizeOf(low.Usual);
+            bool isScaled = low.Usual.Centre > 0 && high.Usual.Centre >= SmallestUnitRatio * low.Usual.Centre;
+            isScaled &= high.Usual.Spread >= SmallestUnitRatio * low.Usual.Spread;
+            isMultiple |= isScaled && !isMostlyZero && distance > SeparateDistance;
             bool isShifted = distance > EvidentDistance && !mayDescribeSites;
             if (isWider || distance > SuspectDistance)
             {
