@@ -41,7 +41,8 @@ internal static class EvaluationCodes
         "accuracy-unit-ambiguous",
         Analyst,
         "A round has no accuracy, because some parties report it in percent and others a value of at most 1, which may be a fraction. "
-            + "It is a note before the last round, unless the job stops early or sets `best-by`.",
+            + "It is a note before the last round, unless the job stops early or sets `best-by`. "
+            + "A job that decides by accuracy is refused once the values in percent exceed 10.",
         "Let all trainers report the accuracy as a fraction from 0 to 1."
     );
 

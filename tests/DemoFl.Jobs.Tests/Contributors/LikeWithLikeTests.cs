@@ -129,6 +129,29 @@ public sealed class LikeWithLikeTests
         Assert.Equal(mean, report.Evaluations[^1].Accuracy is { } found ? Math.Round(found, 6) : null);
     }
 
+    [Theory]
+    [InlineData("best-by=accuracy")]
+    [InlineData("stop-accuracy=0.99")]
+    public async Task Run_DecidesByAccuraciesInMixedUnits_IsRefused(string key)
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "parties=3", $"rounds={Rounds}", key));
+        federation.JoinAll([.. Enumerable.Range(0, 3).Select(site => new Site(0) { Accuracy = site == 0 ? 80 : 0.5 })]);
+
+        string outcome = await federation.FinishAsync(succeeded: false);
+
+        Assert.Contains("1 parties report it in percent and 2 as a fraction", outcome, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1.4, "best-by=accuracy")]
+    [InlineData(80, "best-by=loss")]
+    public async Task Run_AccuraciesMayAllBeInPercentOrDecideNothing_IsNotRefused(double accuracy, string key)
+    {
+        var report = await RunAsync(3, site => new Site(0) { Accuracy = site == 0 ? accuracy : 0.5 }, key);
+
+        Assert.Equal(Rounds, report.Rounds.Count);
+    }
+
     [Fact]
     public async Task Run_ASiteHasLostItsLocalTensors_TellsTheAnalyst()
     {

@@ -8,8 +8,24 @@ namespace DemoFl.Learning;
 /// <param name="UpToOne">Those with an accuracy above 0 and at most 1.</param>
 internal readonly record struct FigureRemarks(long WithUntrainedLocal, long InPercent, long UpToOne)
 {
+    /// <summary>With many classes, all accuracies in percent begin around 1. Beside this one, a value up to 1 is a fraction.</summary>
+    private const double EvidentPercent = 10;
+
     /// <summary>Whether the accuracies may be in different units. The round then has no accuracy.</summary>
     public bool MixesUnits => InPercent > 0 && UpToOne > 0;
+
+    /// <summary>The reason to end a job that decides by accuracies that are evidently in different units; otherwise null.</summary>
+    /// <param name="rules">The job's rules.</param>
+    /// <param name="pooled">The mean of all parties' accuracies, as they have reported them.</param>
+    public string? RefusalOfUnits(CoordinatorRules rules, double pooled)
+    {
+        bool decidesByAccuracy = rules.Options is { ComparesModels: true, BestBy: null } || rules.Target?.Accuracy > 0;
+        double typicalPercent = pooled * (InPercent + UpToOne) / InPercent;
+        return decidesByAccuracy && typicalPercent > EvidentPercent
+            ? $"the job decides by accuracy, but {InPercent} parties report it in percent and {UpToOne} as a fraction. "
+                + "Let all trainers report a fraction from 0 to 1, or start a new run that decides by the loss"
+            : null;
+    }
 
     public IEnumerable<Diagnostic> Diagnostics(CoordinatorRules rules, RoundSpec spec, int parties)
     {

@@ -8,6 +8,7 @@ internal sealed class MetricContributors
 {
     private readonly List<Diagnostic> _diagnostics = [];
     private readonly List<int> _shown = [];
+    private readonly string? _refusal;
 
     /// <summary>Reads a round's marks. After an overflow they are random, like the counters that hold them.</summary>
     public MetricContributors(CoordinatorRules rules, RoundSpec spec, RoundSum sum, TrainingHistory? history = null)
@@ -77,12 +78,13 @@ internal sealed class MetricContributors
 
         var remarks = lanes.Remarks;
         _diagnostics.AddRange(remarks.Diagnostics(rules, spec, sum.Parties));
+        lanes.EraseMarks();
         if (remarks.MixesUnits)
         {
+            _refusal = remarks.RefusalOfUnits(rules, Judgement.OfParties(lanes.Totals()).Accuracy);
             lanes.Erase(TrainingLanes.AccuracyFigure);
         }
 
-        lanes.EraseMarks();
         if (asked.Withheld.Count > 0)
         {
             _diagnostics.Add(
@@ -136,6 +138,16 @@ internal sealed class MetricContributors
                 IfSkipped = question.IfSkipped is { } skipped ? AddTo(skipped, state, rules) : null,
             }
         );
+    }
+
+    /// <summary>Follows the check for an overflow.</summary>
+    /// <exception cref="UnusableSumException">The job decides by an accuracy that its parties report in different units.</exception>
+    public void RequireOneUnit()
+    {
+        if (_refusal is not null)
+        {
+            throw UnusableSumException.Refusal(_refusal);
+        }
     }
 
     private static string NameOf(int figure, RoundSpec spec) =>

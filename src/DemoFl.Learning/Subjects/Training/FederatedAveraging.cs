@@ -32,6 +32,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         var selection = new ModelSelection(rules, model, heldOut);
         if (spec.Purpose == RoundPurpose.Evaluation)
         {
+            contributors.RequireOneUnit();
             var metrics = TrainingLanes.Of(spec, sum).Totals();
             var evaluated = selection.AfterEvaluation(state, spec, sum, metrics);
             return new SubjectStep(evaluated, metrics) { Diagnostics = [.. contributors.Diagnostics, .. selection.Diagnostics] };
@@ -48,6 +49,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         var clip = spec.Details is { IsExact: true }
             ? state.Clip
             : state.Clip.Next(totals.Clipped, sum.Parties, spec.Length, new ClipBounds(spec.Encoding.MinClip, spec.Encoding.MaxClip));
+        contributors.RequireOneUnit();
         var (quality, history) = selection.AfterTraining(state, spec, next, totals, contributors);
         var after = new TrainingState(next, state.CommittedRounds + 1, clip, moments, quality)
         {
