@@ -8,6 +8,9 @@ internal sealed class DirectionCheck(TrainingOptions? options)
     /// <summary>The changes of the metric that are awaited, unless the run ends earlier.</summary>
     private const int Changes = 5;
 
+    /// <summary>A metric that is rightly maximised often falls once while the loss falls.</summary>
+    private const int FewestLikeAnError = 2;
+
     private Judgement? _first;
     private Judgement _previous;
     private int _changes;
@@ -34,11 +37,12 @@ internal sealed class DirectionCheck(TrainingOptions? options)
 
         // Checked before the final evaluation too, which would restart the series of a trainer that reports training figures.
         bool hasFallen = _first is { } first && _previous.Score < first.Score && !(_previous.Loss > first.Loss);
-        if (hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast))
+        bool isLikeAnError = _likeAnError >= FewestLikeAnError && 2 * _likeAnError > _changes;
+        if (hasFallen && isLikeAnError && (_changes >= Changes || round.IsLast))
         {
             throw UnusableSumException.Refusal(
                 $"best-by would maximise '{name}', but it falls with the loss, so the best model would be the worst one. "
-                    + $"Set best-by to min:{name} if lower is better, or to max:{name}"
+                    + $"Set best-by to min:{name} if lower is better, or to max:{name}, and start a new run"
             );
         }
     }

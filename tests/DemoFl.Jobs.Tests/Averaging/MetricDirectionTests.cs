@@ -42,7 +42,17 @@ public sealed class MetricDirectionTests
 
         string outcome = await federation.FinishAsync(succeeded: false);
 
-        Assert.Contains("Set best-by to min:gap", outcome, StringComparison.Ordinal);
+        Assert.Matches("Set best-by to min:gap.*start a new run", outcome);
+    }
+
+    [Fact]
+    public async Task Run_UnknownMetricFallsOnlyOnce_IsMaximised()
+    {
+        using var folder = new TemporaryFolder();
+
+        var report = await RunAsync(JobOf("gap", "rounds=2"), folder["run"], slope: -1);
+
+        Assert.Equal(1, Safetensors.Read(report.Best!).Values[0], 1e-4);
     }
 
     [Fact]
