@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 300
 TOLERANCE = 1e-5
 """For a weight. Processors differ in the order of float32 sums; a wrong mask or row would change weights by far more."""
 JOBS = {
-    "network": ["model=mlp:32", "rounds=3"],
+    "network": ["model=mlp:32", "data=generated", "rounds=3"],
     "logistic": ["model=linear", "schema=schema.json"],
     "trees": ["model=trees", "schema=schema.json", "rounds=3"],
 }

@@ -115,6 +115,19 @@ public sealed record Job(
         }
     }
 
+    /// <summary>The job for nodes with their own data, about which the synthetic images of the default <c>data</c> say nothing.</summary>
+    /// <param name="givenKeys">The keys that the author has set; null if unknown.</param>
+    internal Job WithoutDefaultTestSet(IEnumerable<string>? givenKeys)
+    {
+        if (HeldOut is null || HasTestFile || givenKeys is null || givenKeys.Contains("data"))
+        {
+            return this;
+        }
+
+        var options = Rules.Options is { } own ? own with { PartiesEvaluate = true } : null;
+        return this with { HeldOut = null, Rules = Rules with { Options = options } };
+    }
+
     /// <summary>Creates a non-training job.</summary>
     /// <param name="text">The job in canonical text.</param>
     /// <param name="subject">The task.</param>

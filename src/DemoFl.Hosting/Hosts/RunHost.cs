@@ -52,6 +52,7 @@ internal static class RunHost
         {
             var job = JobFactory.Make(settings);
             job = job with { Submission = new() { GivenKeys = givenKeys ?? job.Submission.GivenKeys } };
+            job = ready.Settings.IsLocalRun ? job : job.WithoutDefaultTestSet(values.Given.Keys);
             testRows = TestRowsOf(job, settings);
             var training = job.Rules.Training with { IsRepeatable = isRepeatable };
             return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };

@@ -247,6 +247,9 @@ internal sealed class JobLoop(
     /// <summary>Adds the facts of the submission, and those of the job's earlier turns, to a job as its settings describe it.</summary>
     private Job PrepareForTurn(JobEntry entry, Job job, QueuedJob record)
     {
+        // The stored settings include the defaults.
+        var givenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null;
+        job = job.WithoutDefaultTestSet(givenKeys);
         var rules = job.Rules with { Backoff = RunBackoff.Queued with { EarlierAborts = record.Aborts } };
         var lastTurn = record.LastTurn ?? PresumedLastTurn(entry, job);
         if (lastTurn is { Parties: > 0 })
@@ -260,8 +263,7 @@ internal sealed class JobLoop(
             Rules = rules,
             Submission = new(entry.Number, entry.Name, entry.Author)
             {
-                // The stored settings include the defaults.
-                GivenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null,
+                GivenKeys = givenKeys,
                 Readers = JobAccess.ReadersOf(entry),
                 Carried = record.Carried,
                 Calls = entry.IsDriven ? store.Calls.Of(entry, clock) : null,
