@@ -97,6 +97,9 @@ public sealed record ServerSettings
     /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
     internal bool IsLocalRun { get; init; }
 
+    /// <summary>Whether the parties of a local run train on the table from which the server's test set is held out.</summary>
+    internal bool SharesTestTable { get; init; }
+
     /// <summary>The parties of the server's only job; 0 for a service.</summary>
     internal int ExpectedNodes { get; init; }
 

@@ -41,6 +41,10 @@ internal sealed class ServerCommand
     {
         Description = "Do not wait for a faulty party to recover. For use by a parent process that starts the parties.", Hidden = true,
     };
+    private readonly Option<bool> _sharesTestTable = new(Flags.SharesTestTable)
+    {
+        Description = "The parties train on the job's table. For use by a parent process that starts them.", Hidden = true,
+    };
     private readonly Option<string?> _givenKeys = new(Flags.GivenKeys)
     {
         Description = "The job keys that the user has set. For use by a parent process that passes every key.", Hidden = true,
@@ -65,7 +69,7 @@ internal sealed class ServerCommand
             """)
         {
             _jobPath, new ConfigOption(), _set, _service, _keepJobs, _timeSlice, _privateJobs, _cluster, _clusterPort, _beginWithMajority,
-            _repeatable, _waitForAll, _localRun, _givenKeys,
+            _repeatable, _waitForAll, _localRun, _sharesTestTable, _givenKeys,
         };
         _server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -128,6 +132,7 @@ internal sealed class ServerCommand
         return await _server.RunAsync(parsed, service, async ready =>
         {
             var settings = ready.Settings with { KeptJobs = parsed.GetValue(_keepJobs), IsLocalRun = parsed.GetValue(_localRun) };
+            settings = settings with { SharesTestTable = parsed.GetValue(_sharesTestTable) };
             ready = ready with { Settings = settings with { TimeSlice = slice, HasPrivateJobs = parsed.GetValue(_privateJobs) } };
             var servers = cluster is null ? null : ServerListFile.Follow(cluster.FullName, ready.Settings) with
             {

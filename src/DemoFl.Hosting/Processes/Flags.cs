@@ -16,6 +16,7 @@ internal static class Flags
     public const string FederationKey = "--federation-key";
     public const string Folder = "--folder";
     public const string ForwardDiagnostics = "--forward-diagnostics";
+    public const string SharesTestTable = "--shares-test-table";
     public const string GivenKeys = "--given-keys";
     public const string HttpPort = "--http-port";
     public const string Index = "--index";

@@ -27,6 +27,7 @@ internal sealed class LocalPlan
         Identities = new LocalIdentities(Job, options.Folder, ServerName) { Parties = options.Parties, Spares = Leaders.Spares };
         Names = Identities.Prepare();
         InheritDraws();
+        SharesTestTable = Datasets.IsTable(Job.Data) && (options.Parties is [] || options.Parties.Any(ReadsJobTable));
 
         var floors = new NodePolicy(options.MinLeaders, Job.LocalFloor(options.MinKMin), options.AllowPlain);
         var processes = Enumerable.Range(0, Job.Processes).Where(process => Identities.PartiesOf(process).Count > 0);
@@ -55,6 +56,9 @@ internal sealed class LocalPlan
     public IReadOnlyList<LocalNode> Nodes { get; }
     public bool IsRepeatable { get; }
 
+    /// <inheritdoc cref="Relay.ServerSettings.SharesTestTable"/>
+    public bool SharesTestTable { get; }
+
     /// <summary>The job with the hyperparameters of its start file, as far as that file is known.</summary>
     public static JobValues WithDefaults(JobValues job, RunOptions options)
     {
@@ -66,6 +70,11 @@ internal sealed class LocalPlan
         // A script writes its start file only when the run begins.
         return options.Parties is [{ IsScript: true }, ..] ? job : StartDefaults.Apply(job);
     }
+
+    private bool ReadsJobTable(LocalParty party) => party.Trainer is null && FileOf(party.Data) == FileOf(Job.Data);
+
+    private static string? FileOf(string data) =>
+        Datasets.PlaceOf(Datasets.Canonical(data)) is { Length: > 0 } place ? Path.GetFullPath(place) : null;
 
     /// <summary>
     /// Each run has new nodes. If the start file lies in a run's folder or among its checkpoints, they take over that run's logs of

@@ -182,6 +182,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             .. plan.Served.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
             Flags.GivenKeys, string.Join(',', plan.Job.Given.Keys), Flags.LocalRun, $"{Flags.Repeatable}={plan.IsRepeatable}",
         ];
+        arguments = plan.SharesTestTable ? arguments.Append(Flags.SharesTestTable) : arguments;
         arguments = options.Resume ? arguments.Concat([Flags.Resume, Flags.WaitForAll]) : arguments;
         return options.HttpPort is { } port ? arguments.Concat([Flags.HttpPort, $"{port}"]) : arguments;
     }

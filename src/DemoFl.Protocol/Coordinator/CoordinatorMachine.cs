@@ -257,7 +257,11 @@ public sealed class CoordinatorMachine
                 _parties.OnSitesChanged(effects);
                 break;
             case NodeMessage.HeldOutSeen when _members.Find(node)!.HasData:
-                _parties.OnHeldOutSeen(effects);
+                if (_parties.OnHeldOutSeen(effects))
+                {
+                    _round.Abort("the model may have been trained on the server's test rows");
+                }
+
                 break;
             case NodeMessage.BeatAnswered m when _leaders.HeldBy(node) is { } seat:
                 _heartbeats.OnAnswer(seat, m.Number);

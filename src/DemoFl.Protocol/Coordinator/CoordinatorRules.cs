@@ -91,8 +91,11 @@ public sealed record CoordinatorRules(
     /// <summary>A resumed run's patience is for its previous parties to rejoin, and does not shorten the roll call's.</summary>
     internal TimeSpan RollCallPatience => GathersOnResume ? PartyDeadline : GatheringPatience ?? PartyDeadline;
 
-    /// <summary>Whether a roll call must leave no site out, unless the sites may settle. Set by the host.</summary>
+    /// <summary>Whether a roll call may leave out only surplus sites, unless the sites may settle. Set by the host.</summary>
     internal bool NeedsEverySite { get; init; }
+
+    /// <summary>Whether the server evaluates a continued model on a split of the parties' own table. Set by the host.</summary>
+    internal bool SharesTestRows { get; init; }
 
     /// <summary>The ids of <see cref="Sites"/>, as far as the host knows them. An absent one still belongs to the job's set.</summary>
     public ValueList<NodeId> InvitedSites { get; init; }

@@ -265,7 +265,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         // A new draw after an overflow would favour parties with small updates. After a release it would reveal a second sum.
         bool repeatsRelease = rules.OnPartyLost is not null && round is { HasBegunRelease: true, Commit: null };
         _draw = round.Rescaled is not null || repeatsRelease ? _draw : null;
-        _next = runParties.Bind(Expiry.After(LastRound, _next));
+        _next = runParties.Refusal ?? runParties.Bind(Expiry.After(LastRound, _next));
         effects.Add(new CoordinatorEffect.DiscardRound(round.Spec.Round));
         BackOff(round, isOutage, now, effects);
     }

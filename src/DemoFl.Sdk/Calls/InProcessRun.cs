@@ -119,6 +119,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             Resume = run.Resume,
             HttpPort = run.HttpPort,
             IsLocalRun = true,
+            SharesTestTable = plan.SharesTestTable,
         };
 
         // The hosts share a sink, from which the outcome gets what child processes would forward.

@@ -17,6 +17,7 @@ internal static class HostedJob
             Care = TenureChoice.Of(job),
             Sites = job.Description.Sites,
             NeedsEverySite = job.Description.Demand is SiteDemand.Listed or SiteDemand.All,
+            SharesTestRows = settings.SharesTestTable && job is { HeldOut: not null, Description.StartHash: not null },
             InvitedSites = IdsOf(job.Description.Sites, settings.Trust),
             AuthenticatesNodes = settings.Trust.VouchesForKeys,
             RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []),

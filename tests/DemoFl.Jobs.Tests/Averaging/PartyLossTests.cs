@@ -49,6 +49,19 @@ public sealed class PartyLossTests : FolderTests
     }
 
     [Fact]
+    public async Task Wait_SurplusSiteRefusesTheRollCall_ContinuesWithoutIt()
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=3", "rounds=2"));
+        var refusing = new NodePolicy(PartyRule: (_, _) => new PartyRefusal("no", "no"));
+        federation.Join("west", StubTrainer.Steady(), options => options with { Policy = refusing });
+        federation.JoinAll(3);
+
+        await federation.CompleteAsync();
+
+        Assert.Equal([3, 3], federation.Events.All.OfType<CoordinatorEvent.Committed>().Select(round => round.Intersection));
+    }
+
+    [Fact]
     public async Task Wait_SiteRefusesTheRollCallAndAnySitesWillDo_ContinuesWithoutIt()
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Wait, "parties=4", "rounds=2", "sites=any"));

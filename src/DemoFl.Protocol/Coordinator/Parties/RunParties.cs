@@ -13,6 +13,12 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
 
     private static readonly NextStep.End Overdue = new(false, "a party was absent for longer than party-deadline");
 
+    private static readonly NextStep.End SeenTestRows = new(
+        false,
+        "the table's held-out rows have changed since the start model was trained, so the server would evaluate it on rows that it may "
+            + "have seen. Start a new run with evaluate set to false, or with the earlier table, or without start"
+    );
+
     private readonly PartyNotices _notices = new(rules, members);
     private readonly SiteInvitations _invitations = new(rules, members, stored);
     private readonly SiteSettlement _settlement = new(rules, members);
@@ -35,6 +41,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     public TimeSpan ComingRollCallWait => MayLeaveOut && members.PartyCount < rules.MinimumNodes ? rules.RollCallPatience : TimeSpan.Zero;
 
     public bool IsFixed => _record.IsFixed;
+
+    /// <summary>The end of the run after the open round, because of a party's report; or null.</summary>
+    public NextStep.End? Refusal { get; private set; }
 
     /// <summary>Whether the coming roll call does without the parties that are away for too long, or keep failing.</summary>
     private bool MayLeaveOut => NeedsRollCall && !IsSettling && !rules.NeedsEverySite;
@@ -120,8 +129,10 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         if (NeedsRollCall && question is not SubjectQuestion { TakesAll: true })
         {
             var byMisses = draw.Eligible.OrderBy(MissesOf);
-            int fewest = MayLeaveOut ? rules.KMin : eligible;
-            return byMisses.Where((member, index) => index < fewest || MissesOf(member) < RollCallAttempts).Take(wanted);
+            int fewest = MayLeaveOut ? rules.KMin : rules.MinimumNodes;
+            return byMisses.Where((member, index) => index < fewest || Stays(member)).Take(wanted);
+
+            bool Stays(Member member) => MissesOf(member) < RollCallAttempts || (!MayLeaveOut && IsRequired(member.Name));
         }
 
         if (!TracksExposure || wanted == eligible)
@@ -237,9 +248,11 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
             return null;
         }
 
-        foreach (var party in round.Spec.Participants)
+        NodeId[] refusing = [.. round.Spec.Participants.Where(HasRefused)];
+        bool areEnoughLeft = round.Spec.Participants.Length - refusing.Length >= rules.MinimumNodes;
+        foreach (var party in refusing)
         {
-            if (round.AbsenceOf(party) is not (OutCause.Declined, var reason) || !round.DeclineOf(party).IsFinal)
+            if (round.AbsenceOf(party) is not (_, var reason) || (areEnoughLeft && !IsRequired(_names[party])))
             {
                 continue;
             }
@@ -252,6 +265,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         }
 
         return null;
+
+        bool HasRefused(NodeId party) => round.AbsenceOf(party)?.Cause == OutCause.Declined && round.DeclineOf(party).IsFinal;
     }
 
     /// <summary>Whether the run does without this site, or is about to, so that its absence from a round is no news.</summary>
@@ -309,8 +324,18 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     /// <inheritdoc cref="PartyNotices.OfChangedSites"/>
     public void OnSitesChanged(List<CoordinatorEffect> effects) => _notices.OfChangedSites(effects);
 
-    /// <inheritdoc cref="PartyNotices.OfSeenRows"/>
-    public void OnHeldOutSeen(List<CoordinatorEffect> effects) => _notices.OfSeenRows(effects);
+    /// <summary>Warns that a party's held-out rows may have trained the model. Returns true if the run is refused instead.</summary>
+    public bool OnHeldOutSeen(List<CoordinatorEffect> effects)
+    {
+        if (rules.SharesTestRows)
+        {
+            Refusal = SeenTestRows;
+            return true;
+        }
+
+        _notices.OfSeenRows(effects);
+        return false;
+    }
 
     private void Fix(ImmutableArray<NodeId> parties, string[] tooSmall, List<CoordinatorEffect> effects)
     {
@@ -321,6 +346,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
 
     private PartyRecord RecordAfter(RoundOrder round, HashSet<NodeId> summed) =>
         _record.Including(summed.Select(Named)).AfterSum(summed, isEvaluation: round.EvaluatesModel);
+
+    private bool IsRequired(string site) => rules.Sites.Contains(site) || expected.Required.Contains(site);
 
     private int MissesOf(Member member) => _missedRollCalls.GetValueOrDefault(member.Node);
 
