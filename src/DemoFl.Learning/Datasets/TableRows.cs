@@ -55,11 +55,7 @@ public sealed record TableRows(Dataset Examples, IReadOnlyList<int> Lines, IRead
             }
         }
 
-        var columnNames = new TableNames(
-            [.. columns.Select(column => table.Columns[column])],
-            null,
-            names?.Count == outputs ? names : null
-        )
+        var columnNames = new TableNames([.. columns.Select(column => table.Columns[column])], null, names?.Count == outputs ? names : null)
         {
             AreGiven = table.HasNames,
         };

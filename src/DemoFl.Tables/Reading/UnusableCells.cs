@@ -62,7 +62,8 @@ internal static class UnusableCells
             );
         }
 
-        var columns = used.Where(IsUnusable).GroupBy(misfit => misfit.Field.Name).Where(misfits => !AreRare([.. misfits], rows.Misfits));
+        var unusable = used.Where(IsUnusable);
+        var columns = unusable.GroupBy(misfit => misfit.Field.Name).Where(misfits => !AreRare([.. misfits], rows.Misfits));
         Misfit[] examples = [.. columns.Select(misfits => misfits.First())];
         if (examples is [])
         {

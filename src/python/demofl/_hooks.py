@@ -241,9 +241,11 @@ def state_holder(trainer: object) -> Any:
 
 def needs_state_file(trainer: Any) -> bool:
     """Whether it has a ``party_state`` that no ``keep_state`` of its own stores."""
-    if not (supports(trainer, HasPartyState) and supports(trainer, LoadsPartyState)):
+    if not supports(trainer, HasPartyState):
         return False
     has_own_state = not _is_ours(trainer.party_state)
+    if not supports(trainer, LoadsPartyState):
+        return False
     return not supports(trainer, KeepsState) or (has_own_state and _is_ours(trainer.keep_state))
 
 

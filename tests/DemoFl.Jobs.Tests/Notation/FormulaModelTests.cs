@@ -76,7 +76,11 @@ public sealed class FormulaModelTests : InMemoryFolderTests
     {
         var refusal = await Assert.ThrowsAnyAsync<FormatException>(() => Sites.AskAsync($"{Binomial}{Trials} ~ x"));
 
-        Assert.Contains("\"hits = events; misses = trials - events\" and write cbind(hits, misses)", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"hits = events; misses = trials - events\" and write cbind(hits, misses)",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Fewer than ten rows have an x above 2.92.</summary>

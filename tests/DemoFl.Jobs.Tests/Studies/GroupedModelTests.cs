@@ -116,7 +116,9 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     public async Task Strata_ANumericColumnNamedSite_DividesEachOwner()
     {
         var plain = await Sites.AskAsync($"regression | formula=pain ~ arm + strata(I(week > 3)) | {AsIndependent}");
-        var named = await Sites.AskAsync($"regression | formula=pain ~ arm + strata(site) | derive=site = 7 * (week > 3) | {AsIndependent}");
+        var named = await Sites.AskAsync(
+            $"regression | formula=pain ~ arm + strata(site) | derive=site = 7 * (week > 3) | {AsIndependent}"
+        );
 
         Assert.Equal(plain.Column("coefficients", "p"), named.Column("coefficients", "p"));
     }
