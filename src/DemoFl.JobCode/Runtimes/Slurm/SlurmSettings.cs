@@ -83,8 +83,9 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
     /// <summary>Whether the partition is drained or inactive, as for maintenance. Slurm then refuses a job instead of queueing it.</summary>
     public async Task<bool> IsPartitionClosedAsync()
     {
-        string[] chosen = Partition is null ? [] : [$"--partition={Partition}"];
-        var list = StartInfo.Of(CodeProcess.Find("sinfo"), ["--noheader", "--all", "--format=%P %a", .. chosen]);
+        // sinfo refuses these two options together.
+        string chosen = Partition is null ? "--all" : $"--partition={Partition}";
+        var list = StartInfo.Of(CodeProcess.Find("sinfo"), ["--noheader", "--format=%P %a", chosen]);
         string[] lines = await CodeProcess.OutputOfAsync(list, Patience);
 
         // An asterisk marks the default partition.
