@@ -13,6 +13,7 @@ from typing import Any
 import numpy as np
 import runtime_images
 from function_hospitals import Hospitals, rows_of
+from harness.waiting import Violation
 from runtime_cluster import start_cluster
 
 TOOLS = ["bwrap", "podman", "runc", "apptainer", "munged", "slurmctld", "slurmd", "srun"]
@@ -113,8 +114,13 @@ class RuntimeSites(Hospitals):
                 self.approve(name, self._requests)
 
     def revoke_job(self) -> None:
-        for name in self.names:
-            self.run("approve", str(self._requests), "--revoke", f"--keys={name}")
+        """The first refusals end the job, and with it the requests that the other owners have yet to revoke."""
+        for position, name in enumerate(self.names):
+            try:
+                self.run("approve", str(self._requests), "--revoke", f"--keys={name}")
+            except Violation as refusal:
+                if position == 0 or "has changed or ended" not in str(refusal):
+                    raise
 
     def containers(self) -> list[str]:
         return output("podman", "ps", "--all", "--quiet").split()
