@@ -60,7 +60,7 @@ internal abstract class Analysis
     /// <summary>Weights and offsets. They can single out a row even if they are plain columns.</summary>
     public virtual IEnumerable<RowExpression> Multipliers => [];
 
-    /// <summary>The numbers whose product is a row's weight, apart from propensity weights. A row is left out if one of them is 0.</summary>
+    /// <summary>The numbers whose product is a row's weight, apart from propensity weights. A zero leaves the row out.</summary>
     public virtual IEnumerable<RowExpression> RowFactors => [];
 
     /// <summary>The variables whose groups the log compares with other questions: a computed category can act as a filter.</summary>

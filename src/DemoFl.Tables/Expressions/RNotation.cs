@@ -28,7 +28,7 @@ internal static class RNotation
         return RMembership.WriteOut(list.WithOperands(item => item.IsOperator("~") ? OfFormula(item) : TextOf(item)));
     }
 
-    /// <summary>The positions in a text of each <c>name = value</c> that can only be a comparison, because R has no result for it.</summary>
+    /// <summary>The position of each <c>name = value</c> that can only be a comparison, because R has no result for it.</summary>
     public static int[] ComparisonsIn(string text)
     {
         try

@@ -69,7 +69,7 @@ internal static class EventWords
         return signs.Contains(-1) && !signs.Contains(1);
     }
 
-    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR does, and a column that is just called alive.</summary>
+    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR and a bare "alive" do.</summary>
     public static bool NamesCensoring(string column)
     {
         string[] words = [.. NameWords.Of(column).Select(word => string.Concat(word.Where(char.IsLetter)))];

@@ -100,7 +100,7 @@ public sealed class SeparateEvaluationTests
         return (report, report.Best is { } best ? Safetensors.Read(best).Values[0] : double.NaN);
     }
 
-    /// <summary>Adds 1 to the first weight in every round. The model of round 2 validates best, and training always looks perfect.</summary>
+    /// <summary>Adds 1 to the first weight in every round. Round 2 validates best, and training always looks perfect.</summary>
     private sealed class Site : ITrainer, IValidator
     {
         public bool HasValidationData => true;

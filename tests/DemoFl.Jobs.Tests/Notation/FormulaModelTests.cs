@@ -6,7 +6,7 @@ using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Notation;
 
-/// <summary>Columns of 0 and 1, effects by stratum, events of trials and weights of 0 give R's models within the small-cell rules.</summary>
+/// <summary>Columns of 0 and 1, effects by stratum, events of trials and weights of 0 give R's models, with no small cell.</summary>
 public sealed class FormulaModelTests : InMemoryFolderTests
 {
     private const string Trials = "cbind(events, trials - events)";

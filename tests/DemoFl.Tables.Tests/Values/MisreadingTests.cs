@@ -1,6 +1,6 @@
 namespace DemoFl.Tables.Tests.Values;
 
-/// <summary>A job refuses a table whose values fit the schema but would make its result wrong, and each remedy gives the right one.</summary>
+/// <summary>A job refuses a table whose values fit the schema but would make its result wrong. Each remedy works.</summary>
 public sealed class MisreadingTests : ValueTests
 {
     private const string Number = "'type': 'number'";

@@ -27,7 +27,7 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
         return scope.Bind(new Syntax(SyntaxKind.Name, name, name));
     }
 
-    /// <summary>The same with the model's numbers of categories. One that the model does not know is its <c>rareAs</c>, or missing.</summary>
+    /// <summary>The same with the model's numbers of categories. An unknown one is its <c>rareAs</c>, or missing.</summary>
     /// <exception cref="ExpressionException">There is none, or it has another type.</exception>
     public RowExpression InputOf(int field)
     {
