@@ -90,6 +90,34 @@ def test_a_comparison_outside_pandas_is_found_unless_the_column_is_converted():
     assert codes_of(variable) == ["never-equal"]
 
 
+def test_an_event_coded_as_two_and_a_category_outside_pandas_are_found():
+    def event(table):
+        return (table["died"] == 2).sum()
+
+    def category(table):
+        return np.sum(table["arm"].values == "Drug")
+
+    assert codes_of(event) == codes_of(category) == ["never-equal"]
+
+
+def test_a_comparison_of_recoded_columns_is_silent():
+    def shifted(table):
+        status = table["died"].to_numpy().copy()
+        status += 1
+        return np.sum(status == 2)
+
+    def in_a_loop(table):
+        for name in ["died"]:
+            table[name] = table[name] + 1
+        return np.sum(table["died"] == 2)
+
+    def in_place(table):
+        table.replace({"died": {1: 2}}, inplace=True)
+        return np.sum(table["died"] == 2)
+
+    assert codes_of(shifted) == codes_of(in_a_loop) == codes_of(in_place) == []
+
+
 def test_a_comparison_of_another_table_or_an_argument_is_silent():
     def recoded(table):
         return table.assign(died=np.where(table["died"], "yes", "no"))

@@ -242,14 +242,14 @@ watch_comparisons <- function(site) {
 
 # Completes "The function ...", or is NULL if the comparison can hold.
 impossible_comparison <- function(cells, values, data) {
-  if (!is.character(values) && !(is.numeric(values) && is.factor(cells))) {
+  if (!is.character(values) && !(is.numeric(values) && (is.factor(cells) || is.logical(cells)))) {
     return(NULL)
   }
   # A test for missing values often includes the empty text.
   texts <- as.character(values[!is.na(values)])
   texts <- texts[nzchar(trimws(texts))]
   if (is.logical(cells) && !all(is.na(cells))) {
-    is_possible <- texts %in% c("TRUE", "FALSE")
+    is_possible <- texts %in% if (is.numeric(values)) c("0", "1") else c("TRUE", "FALSE")
     advice <- "A yes-or-no column is logical, so use it as it is."
   } else if (is.factor(cells) && any(vapply(lapply(data, levels), identical, NA, levels(cells)))) {
     is_possible <- texts %in% levels(cells)

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import ast
+import collections
 import contextlib
 import functools
 import inspect
 import textwrap
-from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Set
+from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Set, Tuple
 
 from .arrays import NUMBERS, is_pandas
 from .tables import require_pandas
-from .value_file import Kind, Table
+from .value_file import Column, Kind, Table
 
 _EQUALITIES = ("__eq__", "__ne__", "eq", "ne")
 _BY_VALUE = (*_EQUALITIES, "isin", "map")
@@ -86,10 +87,19 @@ class Comparisons:
         self.found.setdefault(name, f"compares the column {name!r} with {value!r}, which no row can have. {advice}")
 
     def _read(self, function: Callable[..., Any]) -> None:
-        flags = {name for name, column in self._columns.items() if column.kind == Kind.BOOLEAN}
-        for name, word in _words_compared_in(function).items():
-            if name in flags:
-                self._note(name, word)
+        for name, value in _constants_compared_in(function):
+            if name in self._columns and not _may_hold(self._columns[name], value):
+                self._note(name, value)
+
+
+def _may_hold(column: Column, value: Any) -> bool:
+    if column.kind == Kind.CATEGORY:
+        return value in list(column.categories) or not str(value).strip()
+    if column.kind != Kind.BOOLEAN:
+        return True
+    if isinstance(value, str):
+        return value.lower() not in _FLAG_WORDS
+    return value in (0, 1)
 
 
 def _values_in(compared: Any) -> List[Any]:
@@ -99,27 +109,46 @@ def _values_in(compared: Any) -> List[Any]:
 
 
 @functools.lru_cache(maxsize=None)
-def _words_compared_in(function: Callable[..., Any]) -> Dict[str, str]:
-    """For each column of the table that the source compares with a word such as "yes" and never assigns, that word."""
+def _constants_compared_in(function: Callable[..., Any]) -> List[Tuple[str, Any]]:
+    """The columns that the source compares with a text or a number and never assigns, each with that constant."""
     try:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(function)))))
     except (OSError, SyntaxError, TypeError):
-        return {}
+        return []
     tables = _names_of_table(nodes, next(iter(inspect.signature(function).parameters)))
     stored = [node for node in nodes if isinstance(getattr(node, "ctx", None), ast.Store)]
-    assigned = {_column_of(node, tables) for node in stored}
-    variables = {
-        target.id: _column_of(node.value, tables)
-        for node in nodes if isinstance(node, ast.Assign) for target in node.targets if isinstance(target, ast.Name)}
-    words = {}
+    is_in_place = any(isinstance(node, ast.keyword) and node.arg == "inplace" for node in nodes)
+    changed = [node for node in stored if isinstance(node, (ast.Subscript, ast.Attribute)) and _root_of(node) in tables]
+    assigned = {_column_of(node, tables) for node in changed}
+    if is_in_place or None in assigned:
+        return []
+    variables = _variables_of_columns(nodes, stored, tables)
+    compared = []
     for node in nodes:
         if not isinstance(node, ast.Compare) or not isinstance(node.ops[0], (ast.Eq, ast.NotEq)):
             continue
         column = variables.get(node.left.id) if isinstance(node.left, ast.Name) else _column_of(node.left, tables)
-        word = _text_of(node.comparators[0])
-        if column is not None and column not in assigned and word is not None and word.lower() in _FLAG_WORDS:
-            words[column] = word
-    return words
+        value = getattr(node.comparators[0], "value", None)
+        if column is not None and column not in assigned and isinstance(value, (str, int, float)):
+            compared.append((column, value))
+    return compared
+
+
+def _variables_of_columns(nodes: List[ast.AST], stored: List[ast.AST], tables: Set[str]) -> Dict[str, Optional[str]]:
+    """The column of each variable that is assigned once, and whose cells are not assigned."""
+    assignments = collections.Counter(map(_root_of, stored))
+    variables = {}
+    for node in nodes:
+        if isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Name) and assignments[node.targets[0].id] == 1:
+            variables[node.targets[0].id] = _column_of(node.value, tables)
+    return variables
+
+
+def _root_of(node: ast.AST) -> Optional[str]:
+    """The variable with which an expression such as ``table.loc[rows, "name"]`` begins."""
+    while isinstance(node, (ast.Attribute, ast.Subscript)):
+        node = node.value
+    return node.id if isinstance(node, ast.Name) else None
 
 
 def _names_of_table(nodes: List[ast.AST], parameter: str) -> Set[str]:

@@ -115,7 +115,7 @@ test_that("on the sample, a comparison with a value that no row can have is foun
   }
   impossible <- c(
     "table$died == 'yes'", "with(table, died != 'no')", "table$died %in% c('y', 'yes')", "table$arm == 'A'", "'A' == table$arm",
-    "table$arm == 1", "table$age == 'old'"
+    "table$arm == 1", "table$age == 'old'", "table$died == 2"
   )
   for (what in impossible) {
     expect_match(reply_to(what)$neverEqual[[1]], "which no row can have", label = what)
