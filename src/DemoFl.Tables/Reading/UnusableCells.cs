@@ -10,7 +10,10 @@ internal static class UnusableCells
 {
     private const int Shown = 3;
 
-    private const double OtherUnitRatio = 10;
+    private const double LargerUnitRatio = 10;
+
+    /// <summary>A drafted minimum already lies well below the old rows.</summary>
+    private const double SmallerUnitRatio = 3;
 
     /// <summary>A category that was rare at each site has more rows in a larger table, but hardly a larger share than this.</summary>
     private const double LargestRareShare = 0.05;
@@ -52,8 +55,8 @@ internal static class UnusableCells
     public static void RequireNone(SchemaRows rows, string? unused = null)
     {
         Misfit[] used = [.. rows.Misfits.All.Where(misfit => misfit.Field.Name != unused)];
-        var tooLarge = used.Where(misfit => misfit.Kind == MisfitKind.TooLarge && !IsUnusable(misfit));
-        var byColumn = tooLarge.GroupBy(misfit => misfit.Field.Name);
+        var beyondBounds = used.Where(misfit => misfit.Kind is MisfitKind.TooLarge or MisfitKind.TooSmall && !IsUnusable(misfit));
+        var byColumn = beyondBounds.GroupBy(misfit => misfit.Field.Name);
         if (byColumn.FirstOrDefault(misfits => HaveOtherUnit([.. misfits], rows.Misfits)) is { } column)
         {
             throw new InvalidDataException(
@@ -101,9 +104,19 @@ internal static class UnusableCells
     /// <summary>Whether most rows lie so far beyond a column's bounds that they must have another unit.</summary>
     private static bool HaveOtherUnit(Misfit[] misfits, MisfitList all)
     {
-        var far = misfits.Where(misfit => NumberIn(misfit.Cell) > OtherUnitRatio * LargestBoundOf(misfit.Field));
-        long rows = far.Sum(misfit => misfit.Count);
+        long rows = misfits.Where(IsFarFromBounds).Sum(misfit => misfit.Count);
         return rows >= FieldDraft.LeastRows && 2 * rows > all.CountRows() - all.Others;
+    }
+
+    private static bool IsFarFromBounds(Misfit misfit)
+    {
+        double? value = NumberIn(misfit.Cell);
+        if (misfit.Kind == MisfitKind.TooLarge)
+        {
+            return value > LargerUnitRatio * LargestBoundOf(misfit.Field);
+        }
+
+        return value > 0 && SmallerUnitRatio * value < misfit.Field.Minimum;
     }
 
     private static double LargestBoundOf(SchemaField field) => Math.Max(Math.Abs(field.Minimum ?? 0), Math.Abs(field.Maximum ?? 0));

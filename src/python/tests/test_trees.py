@@ -92,6 +92,14 @@ def test_a_table_that_does_not_fit_is_refused(table, message):
         trees.encode(BOOSTER, table)
 
 
+def test_a_column_in_a_smaller_unit_is_refused():
+    fields = [{"name": "creatinine", "type": "number", "constraints": {"minimum": 10}}, {"name": "outcome", "type": "number"}]
+    booster = SimpleNamespace(attr={"demofl_table": json.dumps({"schema": {"fields": fields}})}.get, feature_names=["creatinine"])
+
+    with pytest.raises(ValueError, match="far below its minimum of 10 in most rows"):
+        trees.encode(booster, {"creatinine": [1.1] * 20})
+
+
 def test_rare_as_takes_a_rare_category_but_no_other_coding():
     fields = [{"name": "job", "type": "string", "categories": ["clerk", "other"], "rareAs": "other"}]
     booster = SimpleNamespace(attr={"demofl_table": json.dumps({"schema": {"fields": fields}})}.get, feature_names=["job"])

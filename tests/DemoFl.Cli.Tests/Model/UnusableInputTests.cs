@@ -13,6 +13,10 @@ public sealed class UnusableInputTests : FolderTests
         "{file} has cells that the model cannot use: {cells}. Correct them, or blank those that stand for a missing value. Or list them "
         + "under \"codes\" or \"missing\" in a mapping, and append ,mapping=FILE to the table's path.";
 
+    private const string OtherUnit =
+        "{file} seems to have a column in another unit than the model: {cell}, like most rows. Convert it, or give it a \"factor\" in a "
+        + "mapping and append ,mapping=FILE to the table's path.";
+
     private const string Schema = """
         {"fields": [{"name": "dose", "type": "number", "constraints": {"minimum": 0, "maximum": 20}},
                     {"name": "ward", "type": "string", "categories": ["A", "B"]},
@@ -46,12 +50,17 @@ public sealed class UnusableInputTests : FolderTests
         string[] expected = await PredictAsync(Network(), Table("2,A,clerk"));
         string mapping = Folder.Write("mapping.json", """{"fields": {"dose": {"factor": 0.001}}}""");
 
-        await SaysAsync(
-            "{file} seems to have a column in another unit than the model: {cell}, like most rows. Convert it, or give it a \"factor\" in a "
-                + "mapping and append ,mapping=FILE to the table's path.",
-            () => PredictAsync(Network(), Table("2000,A,clerk"))
-        );
+        await SaysAsync(OtherUnit, () => PredictAsync(Network(), Table("2000,A,clerk")));
         Assert.Equal(expected, await PredictAsync(Network(), $"{Table("2000,A,clerk")},mapping={mapping}"));
+    }
+
+    [Fact]
+    public async Task Predict_ColumnInASmallerUnit_IsRefusedButALowValueIsNot()
+    {
+        string model = Network(Schema.Replace("\"minimum\": 0", "\"minimum\": 2", StringComparison.Ordinal));
+
+        await SaysAsync(OtherUnit, () => PredictAsync(model, Table("0.003,A,clerk")));
+        Assert.NotEmpty(await PredictAsync(model, Table("1.5,A,clerk")));
     }
 
     [Fact]
@@ -162,9 +171,9 @@ public sealed class UnusableInputTests : FolderTests
         Folder.Write("t.csv", $"dose,ward,job\n{string.Concat(Enumerable.Repeat($"{row}\n", count))}");
 
     /// <summary>Every input has a weight of its own.</summary>
-    private string Network()
+    private string Network(string schema = Schema)
     {
-        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)));
+        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)));
         var model = task.Build(Models.Prepared("linear"));
         float[] parameters = model.Initialise(1);
         for (int input = 0; input < task.Inputs.All.Length; input++)

@@ -28,6 +28,7 @@ _CODES = {
     -1, -7, -8, -9, -77, -88, -98, -99, -777, -888, -998, -999, -9999, -99999, -999999, -99.9, -999.9, -9999.9, -32768,
     9, 77, 88, 99, 777, 888, 997, 998, 999, 7777, 8888, 9998, 9999, 99999, 999999, 9999999, 99999999, 99.9, 999.9, 9999.9}
 _OTHER_UNIT_RATIO = 10
+_SMALLER_UNIT_RATIO = 3
 _FEW_ROWS = 10
 _LARGEST_SHARE_OF_ONE_RARE = 0.05
 _LARGEST_SHARE_OF_ALL_RARE = 0.9
@@ -123,6 +124,9 @@ def _require_same_unit(numbers: List[Optional[float]], field: _Field) -> None:
     far = sum(number is not None and number > _OTHER_UNIT_RATIO * largest for number in numbers)
     if far >= _FEW_ROWS and 2 * far > len(numbers):
         raise ValueError(f"Column {field['name']!r} lies far above its maximum of {high:g} in most rows. Convert it to the model's unit.")
+    small = sum(number is not None and 0 < number < low / _SMALLER_UNIT_RATIO for number in numbers)
+    if small >= _FEW_ROWS and 2 * small > len(numbers):
+        raise ValueError(f"Column {field['name']!r} lies far below its minimum of {low:g} in most rows. Convert it to the model's unit.")
 
 
 def _require_rare(unknown: List[Any], rows: int, field: _Field) -> None:
