@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pickle
 from pathlib import Path
-from typing import Any, Collection, NamedTuple
+from typing import Any, Collection, Dict, NamedTuple, Optional
 
 from .._calls import CallKind
-from .._hooks import NotesResume, state_holder, supports
+from .._hooks import NotesResume, client_object, state_holder, supports
 from .._user_code.state_file import dumps
 from .._warnings import warn
 from ..trainer import Plan
 from .round_states import RoundStates
-from .stored_attributes import StoredAttributes
+from .stored_attributes import StoredAttributes, pickled_containers
 
 
 class _NotStored(NamedTuple):
@@ -27,9 +27,13 @@ class ResumedParty:
     def __init__(self, stem: Path, resume: bool) -> None:
         self._states = RoundStates(stem)
         self._awaits_state = resume
+        self._first_containers: Optional[Dict[str, bytes]] = None
 
     def save(self, trainer: Any, changed: Collection[str], plan: Plan) -> None:
         state = trainer.party_state()
+        first = self._first_containers or {}
+        containers = pickled_containers(client_object(trainer))
+        changed = {*changed, *(name for name, content in containers.items() if content != first.get(name))}
         if state is None and not changed:
             return
         try:
@@ -40,6 +44,8 @@ class ResumedParty:
 
     def load(self, trainer: Any, plan: Plan, has_worked: bool) -> None:
         """Precedes each round, and acts before the first. ``has_worked`` says that this very trainer had the run's earlier rounds."""
+        if self._first_containers is None:
+            self._first_containers = pickled_containers(client_object(trainer))
         if not self._awaits_state:
             return
         committed = plan.index - 1 if CallKind.of(plan).trains else plan.index

@@ -106,7 +106,19 @@ class LazyClient(NumPyClient):
         return [parameters[0] + 0.05 * self.velocity.value], 20, {}
 
 
-@pytest.mark.parametrize("make", [Client, LazyClient, Trainer, pytest.param(app, marks=needs_flower)])
+class PreparedClient(NumPyClient):
+    def __init__(self, aim):
+        self.aim = aim
+        self.velocities = {"0": Velocity()}
+
+    def fit(self, parameters, config):
+        fail_once(config["server-round"], self.aim)
+        velocity = self.velocities["0"]
+        velocity.value = 0.9 * velocity.value + self.aim - parameters[0]
+        return [parameters[0] + 0.05 * velocity.value], 20, {}
+
+
+@pytest.mark.parametrize("make", [Client, LazyClient, PreparedClient, Trainer, pytest.param(app, marks=needs_flower)])
 @pytest.mark.parametrize("are_new", [True, False])
 def test_a_party_continues_from_its_last_committed_round(make, are_new):
     parties = list(map(make, AIMS))
