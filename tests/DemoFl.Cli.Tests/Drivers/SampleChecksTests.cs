@@ -41,6 +41,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["mean"] = ("not-a-sum", table => [Known(table, "age").Average()]),
             ["minimum of zero"] = ("not-a-sum", table => [Known(table, "visits").Min()]),
             ["distinct values"] = ("not-a-sum", table => [Known(table, "stage").Distinct().Count()]),
+            ["distinct measurements"] = ("not-a-sum", table => [Known(table, "age").Distinct().Count()]),
             ["own centre"] = ("not-a-sum", table => [Squares(Known(table, "age"))]),
             ["own fill value"] = ("not-a-sum", table => [Known(table, "age").Average() * table.Rows]),
             ["penalty at each site"] = ("not-a-sum", table => [table.Rows + 1]),

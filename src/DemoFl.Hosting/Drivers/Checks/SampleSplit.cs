@@ -14,6 +14,7 @@ internal sealed class SampleSplit
     private const int MaxRows = 1200;
     private const double ShareOfFirst = 0.4;
     private const double ShareOfBlanks = 0.1;
+    private const int TiedPersons = 10;
 
     /// <summary>If the first part has a multiple of this many rows, folds by a row's position are those of the whole.</summary>
     private const int FoldPeriod = 60;
@@ -46,7 +47,7 @@ internal sealed class SampleSplit
     /// <summary>Whether some of the sample's values have been made missing.</summary>
     public bool HasBlanks { get; private init; }
 
-    /// <summary>A split with unlike ranges, one with missing values, and a random one. There is none of a single person.</summary>
+    /// <summary>A split with unlike ranges, one with missing values, and a random one with ties. There is none of a single person.</summary>
     public static SampleSplit[] Of(HandedTable sample, FunctionsRequest request)
     {
         var random = new Random(1);
@@ -60,7 +61,7 @@ internal sealed class SampleSplit
         [
             WithUnlikeRanges(sample, persons, random),
             WithBlanks(sample, persons, random, $"{request.Where} {request.Complete}"),
-            new SampleSplit(sample.Value, persons, PersonsInFirst(persons)),
+            WithTies(sample.Value, persons),
         ];
     }
 
@@ -84,6 +85,28 @@ internal sealed class SampleSplit
 
         bool MayBeMissing(ValueColumn column) =>
             !IsOfPersons(column, sample) && !Regex.IsMatch(cohort, $@"(?<!\w){Regex.Escape(column.Name)}(?!\w)");
+    }
+
+    /// <summary>Real measurements are rounded, so sites share values, which drawn fractions never do. Integers may be identifiers.</summary>
+    private static SampleSplit WithTies(TableValue table, int[][] persons)
+    {
+        var columns = table.Columns.Select(column => HasFractions(column) ? Tied(column) : column);
+        return new SampleSplit(new TableValue(table.Rows, [.. columns]), persons, PersonsInFirst(persons));
+
+        static bool HasFractions(ValueColumn column) =>
+            Array.Exists(column.Numbers, value => double.IsFinite(value) && !double.IsInteger(value));
+
+        ValueColumn Tied(ValueColumn column)
+        {
+            double[] numbers = [.. column.Numbers];
+            int pairs = Math.Min(TiedPersons, persons.Length / 2);
+            for (int pair = 0; pair < pairs; pair++)
+            {
+                numbers[persons[^(pair + 1)][0]] = numbers[persons[pair][0]];
+            }
+
+            return column with { Numbers = numbers };
+        }
     }
 
     private static int PersonsInFirst(int[][] persons)
