@@ -69,11 +69,14 @@ internal static class EventWords
         return signs.Contains(-1) && !signs.Contains(1);
     }
 
-    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR and a bare "alive" do.</summary>
+    /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR and "alive_at_end" do.</summary>
     public static bool NamesCensoring(string column)
     {
         string[] words = [.. NameWords.Of(column).Select(word => string.Concat(word.Where(char.IsLetter)))];
-        if (words.Except(["is"]).ToArray() is [var only] && Living.Contains(only))
+
+        // "discharged_alive" is an event of its own.
+        string? first = words.Except(["is", "still"]).FirstOrDefault();
+        if (Living.Contains(first) || words is ["event", "free", ..])
         {
             return true;
         }

@@ -12,6 +12,9 @@ public sealed partial class TrialReportTests
     [Theory]
     [InlineData("cox", "CNSR")]
     [InlineData("cox", "alive")]
+    [InlineData("cox", "alive_at_end")]
+    [InlineData("cox", "still_alive")]
+    [InlineData("cox", "event_free")]
     [InlineData("survival", "os_censored")]
     public void Ask_EventNamedLikeCensoring_IsRefusedUntilItsValueIsNamed(string task, string column)
     {
@@ -21,6 +24,7 @@ public sealed partial class TrialReportTests
         QuestionCheck.Require(QuestionOn(task, column, $"{column} == 0"));
         QuestionCheck.Require(QuestionOn(task, column, $"{column} == 1"));
         QuestionCheck.Require(QuestionOn(task, "not_censored", "not_censored"));
+        QuestionCheck.Require(QuestionOn(task, "discharged_alive", "discharged_alive"));
     }
 
     [Fact]
