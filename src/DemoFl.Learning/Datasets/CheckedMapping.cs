@@ -21,6 +21,19 @@ internal static class CheckedMapping
         }
     }
 
+    /// <summary>Whether the remembered mapping changes a column that a check against this schema does not read.</summary>
+    public static bool ChangesOtherColumns(string book, TableSchema schema)
+    {
+        string? file = File.Exists(PathOf(book)) ? File.ReadAllText(PathOf(book)) : null;
+        if (!File.Exists(file))
+        {
+            return false;
+        }
+
+        var changed = TableMapping.Read(file).Fields.Where(entry => entry.Value.ChangesValues).Select(entry => entry.Key);
+        return changed.Except(schema.Fields.Select(field => field.Name)).Any();
+    }
+
     /// <summary>Refuses to read a table without a mapping if the one with which it was checked would read it otherwise.</summary>
     /// <param name="table">The table's path.</param>
     /// <param name="options">The format options that are given with it.</param>
@@ -44,7 +57,7 @@ internal static class CheckedMapping
         {
             throw new MisfitException(
                 $"{table} was checked with a mapping that changes how it is read, but is given without one. Append ,mapping={file} "
-                    + "to its path. If it needs none, run `demofl data check` without --mapping and --out."
+                    + "to its path. If it needs none, repeat that `demofl data check` without --mapping and --out."
             )
             {
                 Told =

@@ -38,6 +38,17 @@ public sealed class UnusedMappingTests : FolderTests
     }
 
     [Fact]
+    public async Task Table_CheckedAgainstASchemaWithoutTheMappedColumn_StillNeedsItsMapping()
+    {
+        string other = Folder.Write("other.json", """{"fields": [{"name": "first", "type": "number"}]}""");
+        await DataCommand.Create().RunAsync("check", Mapped("\"factor\": 2"), "--schema", Schema);
+
+        await DataCommand.Create().RunAsync("check", Table, "--schema", other);
+
+        Assert.Throws<MisfitException>(() => Datasets.Check(Table, DatasetLimits.None));
+    }
+
+    [Fact]
     public async Task Table_CheckedWithAnOptionThatItsMappingSaved_NeedsEitherOfThem()
     {
         string withOption = $"{Table},decimal=comma";

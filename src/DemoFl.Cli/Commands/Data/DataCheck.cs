@@ -90,7 +90,7 @@ internal sealed class DataCheck
         // A table that does not fit without a mapping still needs the one that it had.
         if (needed is not null || (check.Fits && check.Proposals.IsEmpty))
         {
-            _acceptance.KeepMapping(parsed, table, needed);
+            _acceptance.KeepMapping(parsed, table, schema, needed);
         }
 
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);

@@ -88,11 +88,17 @@ internal sealed class SchemaAcceptance
     }
 
     /// <summary>Keeps the path of the mapping that the table needs; null if it needs none.</summary>
-    public void KeepMapping(ParseResult parsed, OwnTable table, string? mapping)
+    public void KeepMapping(ParseResult parsed, OwnTable table, TableSchema schema, string? mapping)
     {
         if (!parsed.GetValue(_skip))
         {
             var place = PlaceOf(parsed, table);
+            string[] books = [place.Beside, place.InState];
+            if (mapping is null && books.Any(book => CheckedMapping.ChangesOtherColumns(book, schema)))
+            {
+                return;
+            }
+
             if (Directory.Exists(Path.GetDirectoryName(place.InState)))
             {
                 TryWrite(place.InState, book => CheckedMapping.Write(book, file: null));
