@@ -161,7 +161,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         var record = RecordOf(job);
         int misses = turn.HasAdvanced ? 0 : record.Setback?.Misses ?? 0;
         record.Setback = null;
-        record.Yielded = job.IsDriven ? Now : null;
+        record.Yielded = job.IsDriven || turn.IsBlocked ? Now : null;
         if (turn.IsBlocked)
         {
             var retry = Now + (FirstRetry * (1 << Math.Min(misses, MaxDoublings)));

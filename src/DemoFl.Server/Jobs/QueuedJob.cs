@@ -17,7 +17,7 @@ internal sealed class QueuedJob(JobEntry entry)
     /// <summary>The end of the job's last turn; null until it has yielded to another job.</summary>
     public LastTurn? LastTurn { get; set; }
 
-    /// <summary>The time at which a driven job last yielded. It then queues behind the other queries.</summary>
+    /// <summary>The time at which a driven or blocked job last yielded. It then queues behind the other queries.</summary>
     public DateTimeOffset? Yielded { get; set; }
 
     /// <summary>Not null exactly if the job's last turn ended because it was blocked, so that the job is set aside.</summary>

@@ -82,6 +82,17 @@ public sealed class JobScheduleTests
     }
 
     [Fact]
+    public void Choose_BlockedQueriesThatAreReadyAgain_ComeAfterOneThatHasHadNoTurn()
+    {
+        var second = new JobEntry(Query) { Number = 4 };
+        var third = new JobEntry(Query) { Number = 5 };
+        _schedule.Yield(Query, Blocked, Three);
+        _schedule.Yield(second, Blocked, Three);
+
+        Assert.Same(third, _schedule.Choose([Query, second, third], Three with { Version = Three.Version + 1 }));
+    }
+
+    [Fact]
     public void Challenger_TooFewNodesForAnyJob_KeepsTheOrderAndEveryDeadline()
     {
         var two = new SiteCensus(2, 0);
