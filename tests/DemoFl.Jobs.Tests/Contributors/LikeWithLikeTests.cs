@@ -139,7 +139,7 @@ public sealed class LikeWithLikeTests
 
         string outcome = await federation.FinishAsync(succeeded: false);
 
-        Assert.Contains("1 parties report it in percent and 2 as a fraction", outcome, StringComparison.Ordinal);
+        Assert.Contains("in percent from 1 of the parties, and as a fraction from 2", outcome, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -22,7 +22,7 @@ internal readonly record struct FigureRemarks(long WithUntrainedLocal, long InPe
         bool decidesByAccuracy = rules.Options is { ComparesModels: true, BestBy: null } || rules.Target?.Accuracy > 0;
         double typicalPercent = pooled * (InPercent + UpToOne) / InPercent;
         return decidesByAccuracy && typicalPercent > EvidentPercent
-            ? $"the job decides by accuracy, but {InPercent} parties report it in percent and {UpToOne} as a fraction. "
+            ? $"the job decides by accuracy, but it comes in percent from {InPercent} of the parties, and as a fraction from {UpToOne}. "
                 + "Let all trainers report a fraction from 0 to 1, or start a new run that decides by the loss"
             : null;
     }
@@ -38,8 +38,8 @@ internal readonly record struct FigureRemarks(long WithUntrainedLocal, long InPe
         if (MixesUnits)
         {
             var mixed = EvaluationCodes.AccuracyUnitAmbiguous.Of(
-                $"{spec.InWords()} has no accuracy, because {InPercent} parties report it in percent and {UpToOne} a value of at most 1, "
-                    + "which may be a fraction. Let all trainers report a fraction from 0 to 1"
+                $"{spec.InWords()} has no accuracy, because it comes in percent from {InPercent} of the parties, and from {UpToOne} as a "
+                    + "value of at most 1, which may be a fraction. Let all trainers report a fraction from 0 to 1"
             );
 
             // With many classes, an accuracy in percent begins around 1. That matters only if a decision rests on it.

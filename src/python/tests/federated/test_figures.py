@@ -34,7 +34,7 @@ def test_accuracy_is_the_weighted_mean_in_the_parties_unit(tmp_path, capsys):
 def test_a_round_whose_accuracies_may_be_in_different_units_has_none(tmp_path):
     parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 0.9, 0.011)]
 
-    with pytest.warns(demofl.RunWarning, match="has no accuracy, because 2 parties report it in percent"):
+    with pytest.warns(demofl.RunWarning, match="has no accuracy, because it comes in percent from 2 of"):
         result = demofl.run(parties, start={"w": np.ones(1)}, rounds=1, folder=tmp_path / "run", progress=False)
 
     assert "val_accuracy" not in result.history and "val_loss" in result.history
