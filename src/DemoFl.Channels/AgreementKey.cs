@@ -35,12 +35,12 @@ public sealed class AgreementKey : IDisposable
     /// </param>
     /// <param name="role">This end; the peer takes the other.</param>
     /// <param name="firstRound">The first round that the channel serves; the same at both ends.</param>
-    /// <param name="encapsulated">The second secret of the hybrid suite, which the caller clears; none in the classical one.</param>
+    /// <param name="encapsulated">The ML-KEM secret, which the caller clears.</param>
     /// <exception cref="ArgumentException">
     /// The peer's key is malformed, not on the curve, or this very key; or the transcript hash is not 32 bytes; or the role is neither.
     /// </exception>
     public PairChannel Agree(
-        ReadOnlySpan<byte> peerPublicKey, ReadOnlySpan<byte> transcriptHash, ChannelRole role, ulong firstRound, EncapsulatedSecret? encapsulated = null)
+        ReadOnlySpan<byte> peerPublicKey, ReadOnlySpan<byte> transcriptHash, ChannelRole role, ulong firstRound, EncapsulatedSecret encapsulated)
     {
         if (transcriptHash.Length != TranscriptHashSize)
         {
@@ -59,11 +59,11 @@ public sealed class AgreementKey : IDisposable
             throw new ArgumentException("The peer's key is this end's own key.", nameof(peerPublicKey));
         }
 
-        Span<byte> secrets = stackalloc byte[CurveKey.CoordinateSize + (encapsulated is null ? 0 : EncapsulatedSecret.Size)];
+        Span<byte> secrets = stackalloc byte[CurveKey.CoordinateSize + EncapsulatedSecret.Size];
         try
         {
             Multiply(peerPublicKey, secrets);
-            encapsulated?.Bytes.CopyTo(secrets[CurveKey.CoordinateSize..]);
+            encapsulated.Bytes.CopyTo(secrets[CurveKey.CoordinateSize..]);
             return new PairChannel(secrets, transcriptHash, role, firstRound);
         }
         finally

@@ -6,13 +6,13 @@ namespace DemoFl.Channels;
 /// <summary>
 /// Every derivation of a pair channel, in one place. All are HKDF-SHA256 (RFC 5869); all keys have 32 bytes.
 /// <code>
-/// K              = HKDF-Extract(salt = transcript hash, ikm = ECDH secret [|| ML-KEM secret])
-/// chain_first    = HKDF-Expand(K,       "root" || first round, 8 bytes big-endian [|| hybrid suite])
+/// K              = HKDF-Extract(salt = transcript hash, ikm = ECDH secret || ML-KEM secret)
+/// chain_first    = HKDF-Expand(K,       "root" || first round, 8 bytes big-endian || suite)
 /// chain_(r+1)    = HKDF-Expand(chain_r, "step")
 /// message key    = HKDF-Expand(chain_r, "seal" || direction, 1 byte)
 /// seed           = HKDF-Expand(chain_r, "mask" || info)
 /// </code>
-/// No label is a prefix of another, so no two derivations from one key can meet. What stands in brackets belongs to the hybrid suite: its two secrets have 32 bytes each.
+/// No label is a prefix of another, so no two derivations from one key can meet. The two secrets have 32 bytes each.
 /// </summary>
 internal static class KeySchedule
 {
@@ -25,11 +25,9 @@ internal static class KeySchedule
     /// <summary>The longest output of HKDF-SHA256: 255 blocks (RFC 5869, section 2.3).</summary>
     public const int MaxSeedSize = 255 * SHA256.HashSizeInBytes;
 
-    private const int AgreedSize = 32;
-
     private static readonly HashAlgorithmName Hash = HashAlgorithmName.SHA256;
 
-    private static ReadOnlySpan<byte> HybridSuite => "P256-MLKEM768-HKDF-SHA256-AES256GCM"u8;
+    private static ReadOnlySpan<byte> Suite => "P256-MLKEM768-HKDF-SHA256-AES256GCM"u8;
 
     /// <summary>Derives the chain key of <paramref name="firstRound"/> from what the key agreement gave.</summary>
     public static void Root(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> transcriptHash, ulong firstRound, Span<byte> chainKey)
@@ -39,11 +37,10 @@ internal static class KeySchedule
         {
             HKDF.Extract(Hash, secret, transcriptHash, agreed);
             // Two ends that disagree on the first round would otherwise share keys under shifted round numbers.
-            var suite = secret.Length > AgreedSize ? HybridSuite : [];
-            Span<byte> info = stackalloc byte[4 + sizeof(ulong) + suite.Length];
+            Span<byte> info = stackalloc byte[4 + sizeof(ulong) + Suite.Length];
             "root"u8.CopyTo(info);
             BinaryPrimitives.WriteUInt64BigEndian(info[4..], firstRound);
-            suite.CopyTo(info[(4 + sizeof(ulong))..]);
+            Suite.CopyTo(info[(4 + sizeof(ulong))..]);
             HKDF.Expand(Hash, agreed, chainKey, info);
         }
         finally

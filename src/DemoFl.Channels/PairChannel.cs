@@ -46,7 +46,7 @@ public sealed class PairChannel : IDisposable
     private ulong _lastOpened;
     private bool _disposed;
 
-    /// <param name="secret">The raw ECDH secret, and behind it in the hybrid suite the encapsulated one; not kept.</param>
+    /// <param name="secret">The raw ECDH secret, and behind it the ML-KEM secret; not kept.</param>
     /// <param name="transcriptHash">32 bytes: the hash of offer and answer.</param>
     /// <param name="role">This end.</param>
     /// <param name="firstRound">The first round that the channel serves.</param>

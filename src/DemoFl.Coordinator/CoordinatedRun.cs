@@ -58,7 +58,6 @@ public sealed class CoordinatedRun : IDisposable
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
             Calls = _calls,
-            HasEarlierNodes = () => Sessions.All.Any(session => !session.KnowsContributors),
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         var rules = job.Rules with

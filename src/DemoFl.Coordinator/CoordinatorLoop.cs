@@ -241,8 +241,6 @@ public sealed class CoordinatorLoop(
             case CoordinatorEffect.Send { Message: ServerMessage.Beat beat } m:
                 sessions.Find(m.To)?.Send(beat);
                 break;
-            case CoordinatorEffect.Send m when sessions.Find(m.To)?.Understands(m.Message) == false:
-                break;
             case CoordinatorEffect.Send m:
                 sessions.Find(m.To)?.Send(Frame(m.Message));
                 break;
@@ -270,7 +268,7 @@ public sealed class CoordinatorLoop(
                 if (m.Message is ServerMessage.RoundOpened opened)
                 {
                     work.Guarantee = RoundGuarantee.Of(job, opened.Spec, machine.Leaders, machine.HasStandby);
-                    _orders.Tell(sessions.All.Where(s => s.Understands(opened)), frame, opened.Spec.Round, opened.Spec.Participants);
+                    _orders.Tell(sessions.All, frame, opened.Spec.Round, opened.Spec.Participants);
                     break;
                 }
 

@@ -1,4 +1,3 @@
-using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Definitions;
 using DemoFl.Learning;
 
@@ -90,9 +89,6 @@ public sealed record Job(
         }
     }
 
-    /// <summary>Whether the schema gives a field a unit of time other than seconds.</summary>
-    internal bool ConvertsDurations { get; init; }
-
     /// <summary>Whether <see cref="HeldOut"/> is read from a path, which may hold other examples after a restart.</summary>
     internal bool HasTestFile { get; init; }
 
@@ -136,7 +132,8 @@ public sealed record Job(
     /// <param name="rules">The protocol's rules. Their training settings are ignored, except the model name.</param>
     public static Job Of(string text, IRoundSubject subject, SubjectState begin, int longestAnswer, CoordinatorRules rules)
     {
-        var layout = AnswerTensor.Of(longestAnswer);
+        // Every announcement lists tensors, from which a node takes the size of its buffers.
+        var layout = new ParameterLayout([new TensorShape("answer", [longestAnswer])]);
         return new Job(text, layout, Start: default, rules) { Subject = subject, Begin = begin };
     }
 

@@ -1,4 +1,4 @@
-using DemoFl.Coordinator.Compatibility;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Wire;
 
@@ -22,11 +22,6 @@ internal static class JobAnnouncement
             Server = new V1.Credentials { Name = serverName, PublicKey = Field.Of(serverKey) },
             Job = Of(job, withBrief: session.Has(Capabilities.Datasets), withSettings: session.Has(Capabilities.WantsSettings)),
             Code = Field.Of(reviewsCode && job.Description.Code is { } code ? code.Bytes : default),
-            KeepAlive = session.Has(Capabilities.KeepAlive),
-            Prefetch = true,
-            SiteSets = true,
-            HeldOutSeen = true,
-            WithoutData = !session.HasData,
             Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };
     }
@@ -47,12 +42,10 @@ internal static class JobAnnouncement
             CodeSha256 = job.Description.Code?.Hash ?? "",
             Runtime = job.Description.Runtime,
             Noise = SubjectOrders.ToWire(job.Rules.Noise),
-            HybridOnly = job.Rules.HybridKeys,
             FixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
             AveragingKeys = { AveragingKeysOf(job) },
             GivenKeys = { job.Submission.GivenKeys ?? [] },
             KnowsGivenKeys = job.Submission.GivenKeys is not null,
-            ExtendedFigures = true,
             LeastUploadMs = job.Rules.DeadlineCap is null ? 0 : (ulong)job.Rules.UploadDeadline.TotalMilliseconds,
             Brief = withBrief ? BriefOf(job, withSettings) : null,
         };
@@ -74,7 +67,7 @@ internal static class JobAnnouncement
         announced.Width = (uint)input.Width;
         announced.Classes = (uint)(job.Model?.Classes ?? 0);
 
-        var layout = AnswerTensor.OrWeightsOf(job);
+        var layout = job.Parameters;
         announced.Tensors.AddRange(layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)));
         announced.StartSha256 = job.Description.StartHash?.ToString() ?? "";
         announced.FrozenFingerprint = layout.Buffers.FrozenFingerprint;
@@ -107,7 +100,7 @@ internal static class JobAnnouncement
         // Every owner reviews a plan, and its request states the job's guarantee. With by-site, a second request comes with it.
         string[] ofPlans = job.Description.Plan.Length > 0 ? PlanKeys : [];
         string[] unasked = [.. ofPlans, JobKeyNames.SettleAfter];
-        var settings = LaterKeys
+        var settings = OptionalKeys
             .WithoutUnused(job.Settings)
             .Where(s => withSettings ? !ServerKeys.Contains(s.Key) : unasked.Contains(s.Key))
             .Select(s => $"{s.Key}={s.Value}");

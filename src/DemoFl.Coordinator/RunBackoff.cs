@@ -4,11 +4,11 @@ namespace DemoFl.Coordinator;
 internal static class RunBackoff
 {
     /// <summary>Nobody restarts a trainer of a local run, so every decline is final.</summary>
-    public static readonly BackoffRules Local = new(_ => DeclineKind.Refusal, WaitsForOutages: false);
+    public static readonly BackoffRules Local = new(WaitsForOutages: false) { ExpectsRecovery = false };
 
     /// <summary>A run without a queue has no deadline for an outage, so the limit on aborts ends it.</summary>
-    public static readonly BackoffRules SingleRun = new(ReasonCallbacks.KindByCause, WaitsForOutages: false);
+    public static readonly BackoffRules SingleRun = new(WaitsForOutages: false);
 
     /// <summary>The queue ends an outage at the job's <c>gather-deadline</c>.</summary>
-    public static readonly BackoffRules Queued = new(ReasonCallbacks.KindByCause, WaitsForOutages: true);
+    public static readonly BackoffRules Queued = new(WaitsForOutages: true);
 }

@@ -25,14 +25,12 @@ public static class JobFactory
         {
             Settings = values.Texts,
             HasTestFile = resources.Any(resource => resource.Path is not null),
-            ConvertsDurations = values.HasSchema && values.ReadSchema(values.Schema).ConvertsDurations,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
             Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds)
             {
                 IsBuiltIn = true,
                 HasShortRounds = task.HasShortRounds,
                 IsDriven = task.IsDriven,
-                Requirements = [.. task.Requirements, .. expressions.Requirements],
             },
             Description = QueueKeys.Apply(job.Description, values) with
             {
@@ -72,7 +70,7 @@ public static class JobFactory
             {
                 Rounds = rounds,
                 MaxConsecutiveAborts = attempts,
-                IsFinalRefusal = values.Task.EndsAtRefusal ? Protocol.ReasonCallbacks.FinalByCause : null,
+                EndsAtRefusal = values.Task.EndsAtRefusal,
                 Training = rules.Training with { Model = title },
             }
         );

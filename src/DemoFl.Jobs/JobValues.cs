@@ -82,9 +82,6 @@ public sealed partial class JobValues
     /// <summary>The policy for a round that loses a leader.</summary>
     public LossPolicy OnLeaderLost => Get(LeaderKeys.OnLeaderLost);
 
-    /// <summary>Whether nodes that support only ECDH key agreement are rejected.</summary>
-    public bool HybridKeys => Get(AggregationKeys.HybridKeys);
-
     /// <summary>Interval between heartbeats to each leader.</summary>
     public TimeSpan Heartbeat => Get(LeaderKeys.Heartbeat);
 

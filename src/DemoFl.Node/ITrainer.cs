@@ -42,9 +42,6 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>What makes training differentially private; null where it is not.</summary>
     public NoiseTerms? Noise { get; init; }
 
-    /// <summary>Whether pair keys come from the hybrid suite alone.</summary>
-    public bool HybridOnly { get; init; }
-
     /// <summary>Whether every round has the same parties, and needs all of them.</summary>
     internal bool HasFixedParties { get; init; }
 
@@ -87,9 +84,6 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
 
     /// <summary>For a trainer: whether its evaluation must give each example's scores.</summary>
     internal bool WantsScores { get; init; }
-
-    /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
-    internal bool ReadsExtendedFigures { get; init; }
 
     /// <summary>If deadlines follow progress, the least time that uploads get; null for fixed deadlines.</summary>
     internal TimeSpan? LeastUploadTime { get; init; }

@@ -57,9 +57,6 @@ internal static partial class Log
     [LoggerMessage(118, LogLevel.Warning, "No server coordinates a run yet: {Answers}")]
     public static partial void NobodyCoordinates(ILogger logger, string answers);
 
-    [LoggerMessage(119, LogLevel.Information, "{Name}: the keys with party {Party} are not post-quantum, since its release supports only P-256")]
-    public static partial void ClassicalKeys(ILogger logger, string name, NodeId party);
-
     [LoggerMessage(107, LogLevel.Warning, "{Name}: {Work} of round {Round} failed: {Reason}")]
     public static partial void WorkFailed(ILogger logger, string name, string work, Round round, string reason);
 

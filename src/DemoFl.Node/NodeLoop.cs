@@ -34,7 +34,6 @@ internal sealed class NodeLoop : IDisposable
     private readonly NodeChannels _channels;
     private readonly RoundTasks _rounds;
     private readonly PeerMail _mail;
-    private readonly UnsettledEffects _unsettled;
     private readonly TaskHandlers _subjects;
     private readonly TrainingWatch _watch;
     private readonly OutageWatch _outage;
@@ -79,10 +78,7 @@ internal sealed class NodeLoop : IDisposable
             HasFixedParties = session.Job.HasFixedParties,
             StoredParties = options.PartySets.Find(session.Run),
             Sites = options.Sites,
-            Code = new CodeBinding(session.Job.Declaration.CallsFunctions() ? null : session.Job.CodeTerms)
-            {
-                AcceptsUnsigned = options.AcceptsUnsignedCode,
-            },
+            Code = new CodeBinding(session.Job.Declaration.CallsFunctions() ? null : session.Job.CodeTerms),
             StandingNonceOf = (party, round) => _channels!.NonceOf(party, round),
             JobRule = (order, leaders) => AnnouncedJob.AggregationObjection(session.Job, order, leaders?.Seats.Length ?? 0),
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
@@ -91,9 +87,7 @@ internal sealed class NodeLoop : IDisposable
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
         _channels = new NodeChannels(
-            new Keyring(options.Name, options.Key, options.Certificate, _peers, clock), options.Incarnation, session.Run,
-            hybridOnly: session.Job.HybridOnly || options.Owner?.Policy.HybridKeys == true);
-        _unsettled = new UnsettledEffects(_channels.Awaits);
+            new Keyring(options.Name, options.Key, options.Certificate, _peers, clock), options.Incarnation, session.Run);
         _rounds = new RoundTasks(
             options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects,
             kept, logger, earlier.Held);
@@ -168,13 +162,9 @@ internal sealed class NodeLoop : IDisposable
         {
             NodeInput ready => ready,
             ServerFrame frame => Heard(frame),
-            Envelope envelope => await _mail.ReadAsync(envelope, cancellation),
+            Envelope envelope => _mail.Read(envelope),
             _ => throw new InvalidOperationException($"The mailbox holds {item.GetType().Name}."),
         };
-        foreach (var effect in _unsettled.Release())
-        {
-            await CarryAsync(effect, cancellation);
-        }
 
         if (input is null)
         {
@@ -183,7 +173,7 @@ internal sealed class NodeLoop : IDisposable
 
         _machine.Step(input, _inbox.Now, _effects);
         _record?.Withhold(_effects, _machine.Leaders, _inbox.Owe);
-        foreach (var effect in _effects.Where(e => !_unsettled.Holds(e)))
+        foreach (var effect in _effects)
         {
             await CarryAsync(effect, cancellation);
         }
@@ -222,7 +212,7 @@ internal sealed class NodeLoop : IDisposable
         {
             (_suspended, RejoinsBecause) = (true, "this node's roster has changed");
         }
-        else if (_session.TakesRosterStanding && !standing.Equals(_reported) && _outcome is null && !_suspended)
+        else if (!standing.Equals(_reported) && _outcome is null && !_suspended)
         {
             await _session.SendAsync(new NodeFrame { RosterStanding = _reported = standing });
         }
@@ -313,7 +303,7 @@ internal sealed class NodeLoop : IDisposable
     /// <summary>Once on every connection, because the last one or its coordinator may have lost the message.</summary>
     private async Task TellOfSeenRowsAsync()
     {
-        if (!_hasToldOfSeenRows && _session.TakesSeenRows && _rounds.HasSeenHeldOutRows)
+        if (!_hasToldOfSeenRows && _rounds.HasSeenHeldOutRows)
         {
             _hasToldOfSeenRows = true;
             await _session.TellAsync(new NodeMessage.HeldOutSeen());
@@ -339,8 +329,6 @@ internal sealed class NodeLoop : IDisposable
         _record?.Note(effect);
         switch (effect)
         {
-            case NodeEffect.Tell { Message: NodeMessage.SitesChanged } when !_session.TakesSiteChanges:
-                break;
             case NodeEffect.Tell { Message: NodeMessage.VectorDelivered delivered }:
                 var frame = NodeFrames.ToWire(delivered);
                 frame.VectorDelivered.Versions = _rounds.Versions;

@@ -85,9 +85,6 @@ public sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.BeforeVector"/>
     internal Action? BeforeVector { get; init; }
 
-    /// <inheritdoc cref="Standby.JobData.AcceptsUnsignedCode"/>
-    internal Func<bool> AcceptsUnsignedCode { get; init; } = () => false;
-
     /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
     internal SpendingRule? Spending { get; init; }
 

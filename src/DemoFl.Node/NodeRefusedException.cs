@@ -24,6 +24,9 @@ public sealed class NodeRefusedException : Exception
     /// <summary>Set if this node refuses the announced job; null if the server rejects the node.</summary>
     internal Standby.Holdup? Holdup { get; init; }
 
+    /// <summary>Whether the two have different versions of the protocol. That also ends a node that stays.</summary>
+    internal bool NeedsUpgrade { get; init; }
+
     /// <summary>The reason for the node log, or null.</summary>
     internal string? OwnReason { get; init; }
 }

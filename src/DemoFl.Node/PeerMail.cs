@@ -22,7 +22,7 @@ internal sealed class PeerMail(
     private readonly DisclosureHeadExchange _books = new(books, rounds);
 
     /// <summary>What a peer said, once it is opened and checked; null when it was dropped or needed no machine.</summary>
-    public async Task<NodeInput?> ReadAsync(Envelope envelope, CancellationToken cancellation)
+    public NodeInput? Read(Envelope envelope)
     {
         NodeId sender = default;
         try
@@ -38,7 +38,7 @@ internal sealed class PeerMail(
             return frame.FrameCase switch
             {
                 PeerFrame.FrameOneofCase.Answer => Drop(sender, channels.Accept(sender, Records.FromWire(frame.Answer))),
-                PeerFrame.FrameOneofCase.Sealed => await FromSealedAsync(sender, frame.Sealed, cancellation),
+                PeerFrame.FrameOneofCase.Sealed => FromSealed(sender, frame.Sealed),
                 PeerFrame.FrameOneofCase.Candidacy => new NodeInput.PeerRecommended(sender, new Term(frame.Candidacy.Term)),
                 _ => Drop(sender, "it is empty"),
             };
@@ -112,18 +112,12 @@ internal sealed class PeerMail(
         return answers;
     }
 
-    private async Task<NodeInput?> FromSealedAsync(NodeId sender, Sealed message, CancellationToken cancellation)
+    private NodeInput? FromSealed(NodeId sender, Sealed message)
     {
         var opened = channels.Open(sender, message);
         if (opened is { Content: { } content, Context: { } context })
         {
             return FromOpened(sender, message.ToHolder, content, context);
-        }
-
-        await SendAsync(opened.LastWord);
-        if (opened.Offer is { } offer)
-        {
-            await AnswerAsync([offer], cancellation);
         }
 
         return Drop(sender, opened.Objection);
@@ -158,11 +152,6 @@ internal sealed class PeerMail(
 
         if (toHolder)
         {
-            if (peerMessage is PeerMessage.Confirm { IsClassical: true })
-            {
-                Log.ClassicalKeys(logger, name, sender);
-            }
-
             if (peerMessage is PeerMessage.Announcement)
             {
                 _books.Keep(sender, content.Announcement);

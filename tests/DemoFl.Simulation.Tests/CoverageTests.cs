@@ -21,7 +21,7 @@ public class CoverageTests
         "early closings of all parties", "early closings with absent parties", "early sums released to an evil server",
         "closings in attempt 2 after an early one", "closings in attempt 3 after an early one",
         "updates kept from an earlier round", "waits for the last round's parties",
-        "calibrations in round 0", "calibrations in later rounds", "leaders replaced in round 0", "fallbacks for legacy nodes",
+        "calibrations in round 0", "calibrations in later rounds", "leaders replaced in round 0",
         "overflows", "overflows with an evil server", "commits after an overflow", "views of an overflow and its repeat",
         "evaluations", "final evaluations skipped",
         "seeds that gave up, as they must or may", "seeds that succeeded", "seeds with an evil server", "views with a sum", "views beyond c + R",

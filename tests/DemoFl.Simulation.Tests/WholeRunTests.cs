@@ -30,7 +30,7 @@ public class WholeRunTests
         var calm = Scenarios.Calm(nodes: 4);
         var rules = calm.Rules with { MinimumNodes = 3, Rounds = 12 };
 
-        AssertNeedsPolicy(calm with { Rules = rules, LateJoiners = 1, OlderNodes = [0, 1, 2, 3], Parties = new PartyPlan(policy) });
+        AssertNeedsPolicy(calm with { Rules = rules, LateJoiners = 1, Parties = new PartyPlan(policy) });
     }
 
     [Fact]

@@ -40,10 +40,7 @@ internal static class Samples
     public static readonly Credentials Credentials = new("hospital-α", new byte[] { 1, 2, 3 }, new byte[] { 4, 5 });
 
     public static readonly SignedOffer Offer = new(
-        new KeyOffer(Run, new Term(7), new Slot(1), Node(2), new Incarnation(3), new Round(43), new byte[] { 4, 9, 9 }) { EncapsulationKey = new byte[] { 5, 5 } }, Credentials, new byte[] { 6 })
-    {
-        HybridSignature = new byte[] { 6, 6 },
-    };
+        new KeyOffer(Run, new Term(7), new Slot(1), Node(2), new Incarnation(3), new Round(43), new byte[] { 4, 9, 9 }) { EncapsulationKey = new byte[] { 5, 5 } }, Credentials, new byte[] { 6 });
 
     public static readonly SignedAnswer Answer = new(
         new KeyAnswer(Hash("offer"), Node(3), new Incarnation(4), new byte[] { 4, 8, 8 }) { Ciphertext = new byte[] { 3, 1 } }, Credentials, new byte[] { 7 });
@@ -114,7 +111,6 @@ internal static class Samples
     [
         new PeerMessage.Confirm(),
         new PeerMessage.Confirm { Nonce = new Nonce(Hash256.Of([1])) },
-        new PeerMessage.Confirm { IsClassical = true, Offer = Offer },
         new PeerMessage.Announcement(new Round(42), new Nonce(Hash("nonce")), Hash("spec"), Hash("leaders")),
         new PeerMessage.Acknowledgement(new Round(42), Vector: false),
         new PeerMessage.Acknowledgement(new Round(42), Vector: true),

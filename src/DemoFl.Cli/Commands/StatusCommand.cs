@@ -100,6 +100,11 @@ internal sealed class StatusCommand
             yield return $"{(i == 0 ? "sites" : "     ")}     {line}";
         }
 
+        if (status.Outdated.Count > 0)
+        {
+            yield return $"upgrade   {string.Join(", ", status.Outdated)}: refused for an earlier protocol version";
+        }
+
         for (int i = 0; i < status.Servers.Count; i++)
         {
             yield return $"{(i == 0 ? "servers" : "       ")}   {status.Servers[i].Name}: {status.Servers[i].Words}";

@@ -14,7 +14,7 @@ internal sealed class NodeEventLines(EventLines lines, bool withText = false) : 
             NodeEvent.RoundJoined { Round.Value: 0 } => new NodeLine.Calibrating(node, Round: 0),
             NodeEvent.RoundEnded { Round.Value: 0, AbortReason: null } => new NodeLine.Calibrated(node, Round: 0, Aborted: null),
             NodeEvent.SlotTaken m => new NodeLine.SlotTaken(node, m.Term.Value, m.Slot.Index),
-            NodeEvent.KeysEstablished m => new NodeLine.KeysEstablished(node, m.Term.Value, [.. m.Classical.Select(s => s.Index)]),
+            NodeEvent.KeysEstablished m => new NodeLine.KeysEstablished(node, m.Term.Value),
             NodeEvent.RoundJoined m => new NodeLine.RoundJoined(node, m.Round.Value),
             NodeEvent.Declined m => new NodeLine.Declined(node, m.Round.Value, m.Reason),
             NodeEvent.LeaderReplaced m => new NodeLine.LeaderReplaced(node, m.Round.Value, m.Term.Value, m.Slot.Index),

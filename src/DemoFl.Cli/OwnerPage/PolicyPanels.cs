@@ -123,18 +123,6 @@ internal static class PolicyPanels
         {
             yield return "Training without noise must keep the same sites in every round. You are asked if a job changes a few of them.";
         }
-
-        if (policy.SignedCode is { } isRequired)
-        {
-            yield return isRequired
-                ? "Training code runs only in rounds that prove that all sites were given the same code."
-                : "Training code also runs in rounds that do not prove that the other sites were given the same code.";
-        }
-
-        if (policy.HybridKeys)
-        {
-            yield return "Keys must be agreed with post-quantum cryptography.";
-        }
     }
 
     private static string?[] Limits(OwnerPolicy policy) =>

@@ -1,4 +1,3 @@
-using DemoFl.Coordinator.Compatibility;
 using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Checks;
@@ -30,7 +29,6 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
     private readonly StandstillCheck _standstill = new(job);
     private readonly DirectionCheck _direction = new(job.Rules.Options);
     private readonly PercentCheck _percent = new(job);
-    private readonly UncountedMetricCheck _exposure = new(job);
     private readonly RobustRuleCheck _rule = new(nameOf);
 
     /// <summary>Reads a round's counters before the task takes them. The round may yet be repeated.</summary>
@@ -39,7 +37,6 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
         if (Checked(order) is { } spec)
         {
             _standstill.OnSum(spec, sum);
-            _exposure.OnSum(spec, sum);
         }
     }
 
@@ -60,7 +57,7 @@ internal sealed class TrainingChecks(Job job, IRoundSubject subject, Func<NodeId
         bool isLast = next is NextStep.End or NextStep.Ask { Question: SubjectQuestion or TrainingQuestion { IfSkipped: NextStep.End } };
         var round = new CheckedRound(spec, [.. parties.Contributions.Select(c => c.Party)], earlier, step, progress.Done, isLast);
         _direction.Check(round);
-        List<Diagnostic?> found = [_percent.Check(round), .. _exposure.Check(round)];
+        List<Diagnostic?> found = [_percent.Check(round)];
 
         // Evaluations, and all groups but the last, leave the model as it is.
         if (progress.Done > subject.ProgressOf(before)?.Done)

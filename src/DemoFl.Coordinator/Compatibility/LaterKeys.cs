@@ -1,39 +1,7 @@
 namespace DemoFl.Coordinator.Compatibility;
 
-/// <summary>
-/// The job keys that release 4 lacks. A job that does not use one is queued and announced without it, because a cluster's server
-/// rejects a key that it does not know, and an owner's approval is bound to the whole announcement.
-/// </summary>
 internal static class LaterKeys
 {
-    private static readonly Dictionary<string, string> Defaults = new()
-    {
-        ["argument-rules"] = "none",
-        ["by-site"] = "false",
-        ["call-deadline"] = "1h",
-        ["candidates"] = "none",
-        ["code"] = "none",
-        ["competing"] = "none",
-        ["curves"] = "false",
-        ["estimand"] = "ate",
-        ["hazard-ratio"] = "false",
-        ["idle-deadline"] = "8h",
-        ["independent-rows"] = "false",
-        ["max-calls"] = "100",
-        ["max-numbers"] = "1000000",
-        ["models"] = "none",
-        ["on-party-lost"] = "auto",
-        ["project"] = "none",
-        ["readers"] = "auto",
-        ["released"] = "none",
-        ["released-rows"] = "100",
-        ["runtime"] = "default",
-        ["settle-after"] = "none",
-        ["text-columns"] = "none",
-        ["two-sites"] = "false",
-        ["wait-for-owners"] = "false",
-    };
-
     public static Dictionary<string, string> WithoutUnused(IEnumerable<KeyValuePair<string, string>> settings) =>
-        settings.Where(setting => Defaults.GetValueOrDefault(setting.Key) != setting.Value).ToDictionary();
+        Definitions.OptionalKeys.WithoutUnused(settings);
 }

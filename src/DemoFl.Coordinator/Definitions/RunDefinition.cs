@@ -35,9 +35,6 @@ internal abstract class RunDefinition
     /// <summary>Whether <see cref="TrainingSchedule"/> can tell the run's end from a round's result, without the state.</summary>
     public virtual bool FollowsSchedule => false;
 
-    /// <summary>Completes "the run ..." with a feature that needs <see cref="Capabilities.Subjects"/>; null if it has none.</summary>
-    public abstract string? FeatureBeyondAveraging { get; }
-
     /// <summary>The size limit for a state that is fetched from a peer.</summary>
     public abstract long MaxStateBytes { get; }
 
@@ -109,9 +106,6 @@ internal sealed record TaskTraits(string Name, bool HasModel, bool RunsBetweenRo
 
     /// <summary>Whether each round is a call of the author's driver. Every checkpoint is then an answer, and is kept.</summary>
     public bool IsDriven { get; init; }
-
-    /// <summary>The capabilities that nodes need for any job of the task.</summary>
-    public IReadOnlyList<NodeRequirement> Requirements { get; init; } = [];
 }
 
 /// <summary>The data that is stored with a round's state.</summary>

@@ -16,8 +16,6 @@ internal sealed class SumsDefinition(IRoundSubject rounds, SubjectState begin, i
 
     public override bool HasWeights => false;
 
-    public override string FeatureBeyondAveraging => $"asks for a {rounds.Name}";
-
     public override long MaxStateBytes => WireLimits.MaxContentBytes;
 
     public override string StateExtension => CheckpointSeries.States;

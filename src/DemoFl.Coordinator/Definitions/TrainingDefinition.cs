@@ -1,5 +1,5 @@
 using DemoFl.Coordinator.Checks;
-using DemoFl.Coordinator.Compatibility;
+using DemoFl.Coordinator.Migration;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Sharing;
@@ -29,16 +29,6 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
     public override bool TakesLatecomers => Rules is { Groups: 0, OnPartyLost: not PartyLossPolicy.Wait };
 
     public override bool FollowsSchedule => Rules.Groups == 0;
-
-    public override string? FeatureBeyondAveraging =>
-        job switch
-        {
-            { Rules.Noise: not null } => "adds noise to its sums",
-            { Table.IsAgreed: true } => "matches the columns of tables by their names",
-            { Rules.Encoding.IsRotated: true } => "compresses its updates",
-            { Rules.Groups: > 0 } => "splits its parties into groups",
-            _ => null,
-        };
 
     public override long MaxStateBytes => (long)job.Parameters.Length * sizeof(float);
 
@@ -81,8 +71,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
     public override SubjectState Restore(RunProgress progress)
     {
         var carried = job.Submission.Carried?.After(progress.LastCommit?.Round);
-        var history = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
-            ?? EarlierRuns.HistoryOf(progress, job);
+        var history = StoredTraining.HistoryOf(progress, job);
         bool awaitsEvaluation = job.HeldOut is null && TrainingSchedule.AwaitsEvaluation(Rules, history);
         var judged = awaitsEvaluation ? null : progress.JudgedFor(job);
         var state = new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, judged)

@@ -74,8 +74,6 @@ internal abstract partial record RunLine
             CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds) { Counted = m.IsCount },
             CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
             CoordinatorEvent.RoundTakenUp m => new RoundTakenUp(m.Round.Value, m.Leaders),
-            CoordinatorEvent.ClassicalKeys m => new ClassicalKeys($"{m.Node}", m.Name),
-            CoordinatorEvent.LegacyNodes m => new LegacyNodes([.. m.Names]),
             CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason) { Diagnostic = m.Diagnostic },
             CoordinatorEvent.Warning { Diagnostic.IsWarning: false } m => Of(m.Diagnostic),
             CoordinatorEvent.Warning m => new Warning(m.Reason) { Diagnostic = m.Diagnostic },
@@ -174,10 +172,6 @@ internal abstract partial record RunLine
     }
 
     public sealed record TurnedAway(string Node, string Name, string Reason) : RunLine;
-
-    public sealed record ClassicalKeys(string Node, string Name) : Finding;
-
-    public sealed record LegacyNodes(IReadOnlyList<string> Names) : Finding;
 
     public sealed record PreparationLimited(string Reason) : Finding;
 

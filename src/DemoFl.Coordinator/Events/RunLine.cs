@@ -27,7 +27,7 @@ internal abstract partial record RunLine : EventLine
             {
                 RoundKind => new RoundCommitted(fields.Deserialize(json.ReportedRound)!),
                 EvaluatedKind => new Evaluated(fields.Deserialize(json.EvaluationRow)!),
-                ClippedScalesKind => Of(fields.Deserialize(json.Warning)!.Diagnostic ?? GeneralCodes.OfText(ClippedScalesText)),
+                _ when Migration.StoredEvents.IsRetired(kind) => Migration.StoredEvents.Read(kind, fields),
                 _ when Records.TryGetValue(kind, out var type) && json.GetTypeInfo(type) is { } info => (RunLine)fields.Deserialize(info)!,
                 _ => new Opaque(kind, fields),
             };
@@ -38,7 +38,7 @@ internal abstract partial record RunLine : EventLine
         }
     }
 
-    /// <summary>An event that is only passed on: a query's result under its task's name, or one that this release cannot read.</summary>
+    /// <summary>An event that is only passed on: a query's result under its task's name, or one that cannot be read.</summary>
     public sealed record Opaque(string Name, JsonObject Fields) : RunLine
     {
         internal override string Kind => Name;

@@ -17,8 +17,6 @@ namespace DemoFl.Coordinator.Events;
 [JsonSerializable(typeof(RunLine.Refused))]
 [JsonSerializable(typeof(RunLine.Aborted))]
 [JsonSerializable(typeof(RunLine.TurnedAway))]
-[JsonSerializable(typeof(RunLine.ClassicalKeys))]
-[JsonSerializable(typeof(RunLine.LegacyNodes))]
 [JsonSerializable(typeof(RunLine.PreparationLimited))]
 [JsonSerializable(typeof(RunLine.Warning))]
 [JsonSerializable(typeof(RunLine.Note))]

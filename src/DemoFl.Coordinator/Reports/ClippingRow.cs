@@ -26,12 +26,12 @@ public sealed record ClippingRow(
         double others = Values - named.Sum(t => (double)t.Value);
         string where =
             named.Length == 0
-                ? "older nodes do not report the tensors"
+                ? "the tensors are not known"
                 : string.Join(", ", named.Select(t => $"{t.Value:N0} in {t.Key}")) + (others > 0 ? $", {others:N0} more" : "");
         string? clipped = Values == 0 ? null : $"{Values:N0} {(Values == 1 ? "value was" : "values were")} clipped at {Clip:G4} ({where})";
         string? capped = ExcessExamples switch
         {
-            null => $"no party counts for more than max-samples = {MaxSamples:N0} examples, and older nodes do not report the excess",
+            null => $"no party counts for more than max-samples = {MaxSamples:N0} examples, and the excess is not known",
             0 => null,
             _ => $"{ExcessExamples:N0} examples above max-samples = {MaxSamples:N0} had no weight",
         };

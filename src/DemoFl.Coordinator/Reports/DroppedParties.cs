@@ -19,7 +19,7 @@ internal sealed class DroppedParties
         switch (happened)
         {
             case CoordinatorEvent.Refused refused when _names.TryGetValue(refused.Node, out string? name):
-                return refused with { IsRepeat = Find(name, DroppedRow.Wording(refused.Reason)) is not null };
+                return refused with { IsRepeat = Find(name, refused.Reason) is not null };
             case CoordinatorEvent.Dropped dropped:
                 var row = DroppedRow.Of(dropped);
                 bool isRepeat = Find(row.Name, row.Reason) is not null;

@@ -21,7 +21,7 @@ internal sealed record DroppedRow(
 
     private const int RangesShown = 8;
 
-    /// <summary>The job's round for each of <see cref="Rounds"/>; null if they are the same, or in an earlier release's report.</summary>
+    /// <summary>The job's round for each of <see cref="Rounds"/>; null if they are the same or unknown.</summary>
     [JsonPropertyName("jobRounds")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ulong>? JobRounds { get; init; }
@@ -34,7 +34,7 @@ internal sealed record DroppedRow(
     {
         var (cause, reason) = dropped.Cause switch
         {
-            OutCause.Declined => (NameOf(dropped.DeclineCause), Wording(dropped.Reason)),
+            OutCause.Declined => (NameOf(dropped.DeclineCause), dropped.Reason),
             OutCause.Late => ("tooSlow", DropReasons.TooSlow),
             OutCause.Unkeyed => ("tooSlow", "its keys with the leaders were not ready; if it stays connected, raise key-deadline"),
             OutCause.Unheld => ("disconnected", "its update arrived, but its masks did not reach every leader"),
@@ -45,9 +45,6 @@ internal sealed record DroppedRow(
             JobRounds = dropped.JobRound is { } round && round != dropped.Round.Value ? [round] : null,
         };
     }
-
-    /// <summary>A party's reason as reports word it, which is the same in every round.</summary>
-    public static string Wording(string given) => EarlierReasons.Read(given).Reason;
 
     /// <summary>Whether this is a single refusal that a run's outcome quotes.</summary>
     public bool IsToldBy(CoordinatorEffect.Finish outcome) =>

@@ -61,9 +61,6 @@ public sealed class RoundWork(
     /// <summary>The checks that warn the analyst, or null for none.</summary>
     internal TrainingChecks? Checks { get; init; }
 
-    /// <inheritdoc cref="RoundSum.HasEarlierNodes"/>
-    internal Func<bool> HasEarlierNodes { get; init; } = () => false;
-
     /// <summary>Null for a resumed run, whose files already use the space that the check would ask for.</summary>
     internal DiskCheck? Disk { get; set; }
 
@@ -192,7 +189,7 @@ public sealed class RoundWork(
         var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
         var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
-        sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party), HasEarlierNodes = HasEarlierNodes() };
+        sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party) };
         var step = _subject.Take(before, order, sum with { Call = Calls?.Asked });
         var next = _subject.Next(step.State);
         var findings = Checks?.BeforeCommit(order, effect.Intersection, before, step, next) ?? [];

@@ -38,7 +38,7 @@ internal sealed class RoundBroadcaster
 
             var whole = parties.Length >= session.FetchesPartiesFrom ? toFetch : told;
             var update = session.LastOpened == _last ? changes ?? whole : whole;
-            session.Send(session.HearsChanges ? update : opened);
+            session.Send(update);
             session.LastOpened = opened;
         }
 

@@ -7,7 +7,7 @@ namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>One node's presence: who it proved to be, and the frames that wait for its control stream.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class Session
+public sealed class Session
 {
     /// <summary>Frames a slow control stream may fall behind before the node is disconnected.</summary>
     public const int MaxQueuedFrames = 1024;
@@ -51,8 +51,8 @@ public sealed partial class Session
 
     public bool CanLead { get; }
 
-    /// <summary>The optional parts of the protocol that the node declared at its join.</summary>
-    internal Capabilities Capabilities { get; init; } = CapabilitySets.CurrentRounds;
+    /// <summary>The abilities and wishes that the node declared at its join.</summary>
+    internal Capabilities Capabilities { get; init; }
 
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.HasData"/>
     internal bool HasData { get; init; } = true;
@@ -72,7 +72,7 @@ public sealed partial class Session
     /// <summary>From so many parties on it fetches their whole list; null where it never does.</summary>
     public uint? FetchesPartiesFrom { get; init; }
 
-    /// <summary>The last round that was opened for it, as it was told whoever hears no changes.</summary>
+    /// <summary>The last round that was opened for it, with all its participants.</summary>
     internal ServerFrame? LastOpened { get; set; }
 
     /// <summary>So many times something has come from it.</summary>
@@ -113,7 +113,7 @@ public sealed partial class Session
     /// <summary>The input that tells the state machine of this node.</summary>
     internal CoordinatorInput.NodeArrived ToArrival() => new(Node, Credentials.Name, Incarnation, CanLead, Number)
     {
-        Capabilities = Capabilities,
+        IsSgdOnly = Has(Capabilities.SgdOnly),
         TrainingTime = TrainingTime,
         HasData = HasData,
         AcceptedLeaders = AcceptedLeaders,

@@ -1,5 +1,5 @@
 using System.Globalization;
-using DemoFl.Coordinator.Compatibility;
+using DemoFl.Coordinator.Migration;
 
 namespace DemoFl.Coordinator.Storage;
 
@@ -56,7 +56,7 @@ public sealed class BestModel
     /// <summary>Keeps the model when it is better than all before it. What nobody judged is not kept.</summary>
     public void Consider(Round round, Job job, ModelSnapshot model, Judgement judged)
     {
-        if (!_isMinimised && EarlierRuns.MinimisesByName(job))
+        if (!_isMinimised && StoredTraining.MinimisesByName(job))
         {
             _judged = _judged with { Score = -_judged.Score };
             _isMinimised = true;
@@ -86,7 +86,7 @@ public sealed class BestModel
             metadata["validation"] = "true";
         }
 
-        CheckpointFile.Write(_path, AnswerTensor.OrWeightsOf(job), () => model.Parameters, metadata);
+        CheckpointFile.Write(_path, job.Parameters, () => model.Parameters, metadata);
         (Round, _judged) = (round, judged);
     }
 
@@ -107,7 +107,7 @@ public sealed class BestModel
         }
 
         _isMinimised = metadata.ContainsKey("minimised");
-        (Round, _judged) = (new Round(round), new Judgement(loss, EarlierRuns.AccuracyOf(accuracy))
+        (Round, _judged) = (new Round(round), new Judgement(loss, StoredTraining.AccuracyOf(accuracy))
         {
             Score = TryRead(metadata, "score", out double score) ? score : null, IsValidation = metadata.ContainsKey("validation"),
         });

@@ -34,7 +34,7 @@ internal abstract record NodeLine : EventLine
 
     public sealed record SlotTaken(string Node, ulong Term, int Slot) : NodeLine;
 
-    public sealed record KeysEstablished(string Node, ulong Term, IReadOnlyList<int> Classical) : NodeLine;
+    public sealed record KeysEstablished(string Node, ulong Term) : NodeLine;
 
     public sealed record Calibrating(string Node, ulong Round) : NodeLine;
 

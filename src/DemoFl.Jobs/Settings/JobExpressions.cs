@@ -1,27 +1,15 @@
-using DemoFl.Coordinator.Definitions;
-using DemoFl.Protocol;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Jobs;
 
 /// <summary>
-/// The facts about a job's expressions that its nodes cannot find: they get the schema without its annotations, and may be of an earlier
-/// release. The job's task has already bound the expressions that it uses.
+/// The facts about a job's expressions that its nodes cannot find: they get the schema without its annotations.
+/// The job's task has already bound the expressions that it uses.
 /// </summary>
 internal sealed class JobExpressions
 {
-    private static readonly NodeRequirement Derivations = new(
-        Capabilities.Derivations,
-        "DERIVATIONS_UNKNOWN",
-        "has an expression with further notation of R, such as NA, case_when or labels"
-    )
-    {
-        IsOnlyForParties = true,
-    };
-
     private readonly bool _isStored;
-    private bool _hasDerivations;
 
     /// <exception cref="FormatException">An expression compares categories that have no order, or takes a time for a day.</exception>
     public JobExpressions(JobValues job)
@@ -41,8 +29,6 @@ internal sealed class JobExpressions
     }
 
     public List<Diagnostic> Diagnostics { get; } = [];
-
-    public NodeRequirement[] Requirements => _hasDerivations ? [Derivations] : [];
 
     private List<Diagnostic> Examine(JobValues values)
     {
@@ -64,7 +50,6 @@ internal sealed class JobExpressions
         List<Diagnostic> warnings = [.. NotationWarnings.OfArguments(texts)];
         foreach (var item in texts.SelectMany(ExpressionParser.ItemsOrNone))
         {
-            _hasDerivations |= !Release7Expressions.Knows(item, scope);
             foreach (var node in item.Descendants)
             {
                 CategoryComparison.Find(scope, node)?.RequireOrder(schema);

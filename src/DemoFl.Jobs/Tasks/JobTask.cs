@@ -39,9 +39,6 @@ internal abstract class JobTask
     /// <summary>The party's side of each kind of round.</summary>
     public abstract IEnumerable<PartyHandler> Handlers { get; }
 
-    /// <summary>The capabilities that nodes need for any job of this task. The server rejects a node that lacks one.</summary>
-    public virtual IReadOnlyList<NodeRequirement> Requirements => [];
-
     /// <summary>Whether a coordinator runs its rounds. Otherwise the parties agree among themselves.</summary>
     public virtual bool HasServer => true;
 

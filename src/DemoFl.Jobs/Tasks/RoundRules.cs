@@ -64,7 +64,6 @@ internal static class RoundRules
             MaxConsecutiveAborts = isGrouped ? GroupAttempts : 20,
             Groups = values.Rule.Groups,
             Candidates = new ValueList<string>(values.Candidates),
-            HybridKeys = values.HybridKeys,
             DeadlineCap = values.DeadlineCap,
             SettleAfter = values.SettleAfter(),
             EndsWithoutWillingParties = true,

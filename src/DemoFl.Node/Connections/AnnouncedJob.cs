@@ -33,6 +33,7 @@ internal static class AnnouncedJob
     private static string? Objection(JobTerms job, RoundSpec order) =>
         job.Noise is not null ? "the round trains without noise, but this node joined a job with differential privacy"
         : !job.HasWeights ? $"the round's task is training, but this node joined a job for {job.Label}"
+        : order.Details is null ? "the round lacks the details of its purpose and its limits"
         : order.Training.Dimension != job.Dimension
             ? $"the round has {order.Training.Dimension} parameters, but the job that this node joined has {job.Dimension}"
         : order.Training.Table != (job.Table is { IsAgreed: true } table ? table.Hash : null) ? "the round's columns differ from those of the job that this node joined"
@@ -90,7 +91,7 @@ internal static class AnnouncedJob
             {
                 Subject = job.Subject.Length > 0 ? SubjectOrders.Name(job.Subject, "job.subject") : null,
                 Table = job.Table.Length > 0 ? Table(job.Table) : null,
-                Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly, HasFixedParties = job.FixedParties,
+                Noise = SubjectOrders.FromWire(job.Noise), HasFixedParties = job.FixedParties,
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,
@@ -101,7 +102,6 @@ internal static class AnnouncedJob
                 FrozenFingerprint = job.FrozenFingerprint,
                 StartIsTrained = job.StartIsTrained,
                 Plan = job.Plan,
-                ReadsExtendedFigures = job.ExtendedFigures,
                 LeastUploadTime = job.LeastUploadMs == 0 ? null : Field.Milliseconds(job.LeastUploadMs, "job.least_upload_ms"),
             }
             : throw new WireFormatException($"job.tensors have {tensors.Length} values together, and job.dimension is {dimension}.");

@@ -48,7 +48,7 @@ internal sealed class Candidate(ServerConnection connection)
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.NotFound or StatusCode.Unimplemented)
         {
-            // Older servers lack this health service; joining shows whether they coordinate.
+            // A proxy may not route the health service. Joining then shows whether the server coordinates.
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && either.IsCancellationRequested)
         {

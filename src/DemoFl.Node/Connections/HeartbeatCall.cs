@@ -15,7 +15,7 @@ namespace DemoFl.Node.Connections;
 /// <param name="keepAlives">Speaks up on a call without beats; null where the server does not take that.</param>
 /// <param name="clock">For the waits between two tries.</param>
 internal sealed class HeartbeatCall(
-    Func<AsyncDuplexStreamingCall<BeatAnswered, Beat>> open, OwnerRecord? record, KeepAlives? keepAlives, TimeProvider clock) : IDisposable
+    Func<AsyncDuplexStreamingCall<BeatAnswered, Beat>> open, OwnerRecord? record, KeepAlives keepAlives, TimeProvider clock) : IDisposable
 {
     /// <summary>Answers that may wait; when more come, the oldest goes, which nobody waits for any more.</summary>
     private const int MaxQueuedAnswers = 4;

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -30,7 +29,6 @@ internal static class JoinRequests
     public static bool HaveSameLeaders(NodeOptions first, NodeOptions second) =>
         first.Leads == second.Leads && LeadersOf(first).SequenceEqual(LeadersOf(second));
 
-    /// <summary>A node declares every capability of its release, apart from those that depend on its owner or its trainer.</summary>
     private static Capabilities CapabilitiesOf(NodeOptions options)
     {
         var owner = options.Jobs?.Owner;
@@ -38,11 +36,9 @@ internal static class JoinRequests
         bool hasCustomTrainer = options.HasData && trainer is not (TableTrainer or EmbeddedTrainer);
         bool wantsSettings = owner is { ApprovesJobs: true } or { KeepsModels: true } or { TakesCode: true };
 
-        var ofTasks = JoinCapabilities
-            .All.With(Capabilities.SgdOnly, hasCustomTrainer)
-            .With(Capabilities.Checksums | Capabilities.Locks, !HasUndeclaredSecretSums(options))
-            .With(Capabilities.Datasets, options.Jobs is not null);
-        return ofTasks
+        return Capabilities
+            .None.With(Capabilities.SgdOnly, hasCustomTrainer)
+            .With(Capabilities.Datasets, options.Jobs is not null)
             .With(Capabilities.TakesCode, owner is { TakesCode: true })
             .With(Capabilities.WantsSettings, wantsSettings)
             .With(Capabilities.KeepsModel, owner is { KeepsModels: true });
@@ -50,8 +46,4 @@ internal static class JoinRequests
 
     private static IEnumerable<string> LeadersOf(NodeOptions options) =>
         AcceptedLeaders.ToWire(LeaderNames.ForServer(options.Owner?.Policy, options.Trust), options.Name);
-
-    /// <summary>The server cannot know that a program's own task keeps its sums secret, and so must have no checksum.</summary>
-    private static bool HasUndeclaredSecretSums(NodeOptions options) =>
-        options.Subjects.Any(task => task.Value is IJointSubject && Declarations.Find(task.Key) is not { SumsStaySecret: true });
 }

@@ -17,7 +17,7 @@ internal sealed class RelayCourier : ICourier
     private readonly AsyncDuplexStreamingCall<Envelope, Envelope> _link;
     private readonly KeptStream<Envelope> _outgoing;
 
-    private RelayCourier(Relay.RelayClient relay, CallOptions session, KeepAlives? keepAlives, Action<Envelope> said)
+    private RelayCourier(Relay.RelayClient relay, CallOptions session, KeepAlives keepAlives, Action<Envelope> said)
     {
         (_relay, _session) = (relay, session);
         _link = relay.Link(session);
@@ -38,7 +38,7 @@ internal sealed class RelayCourier : ICourier
     /// <param name="cancellation">Gives the wait up.</param>
     /// <exception cref="RpcException">The relay is not reachable now.</exception>
     public static async Task<RelayCourier> OpenAsync(
-        BoundChannel bound, CallOptions session, KeepAlives? keepAlives, Action<Envelope> said, CancellationToken cancellation)
+        BoundChannel bound, CallOptions session, KeepAlives keepAlives, Action<Envelope> said, CancellationToken cancellation)
     {
         var courier = new RelayCourier(new Relay.RelayClient(new GuardedInvoker(bound.Bulk)), session, keepAlives, said);
         try

@@ -24,7 +24,7 @@ internal sealed class ServerSession : IDisposable
     private readonly Metadata _headers;
 
     private ServerSession(
-        AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, KeepAlives? keepAlives, ICourier courier, HeartbeatCall? pulse, BoundChannel bound, Metadata headers,
+        AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, KeepAlives keepAlives, ICourier courier, HeartbeatCall? pulse, BoundChannel bound, Metadata headers,
         RunId run, JobTerms job, ReadOnlyMemory<byte> serverKey, NodeOptions options, FetchedParties parties)
     {
         var record = options.Record;
@@ -62,20 +62,8 @@ internal sealed class ServerSession : IDisposable
 
     public V1.Coordinator.CoordinatorClient Vectors { get; }
 
-    /// <summary>Whether the server takes a model request before its round opens.</summary>
-    public bool OffersPrefetch { get; private init; }
-
     /// <summary>Whether the server takes <see cref="NodeMessage.Availability"/>.</summary>
     public bool TakesAvailability { get; private init; }
-
-    /// <summary>Whether the server takes <see cref="RosterStanding"/>.</summary>
-    public bool TakesRosterStanding { get; private init; }
-
-    /// <summary>Whether the server takes <see cref="NodeMessage.SitesChanged"/>.</summary>
-    public bool TakesSiteChanges { get; private init; }
-
-    /// <summary>Whether the server takes <see cref="NodeMessage.HeldOutSeen"/>.</summary>
-    public bool TakesSeenRows { get; private init; }
 
     public required RosterExchange Roster { get; init; }
 
@@ -108,12 +96,8 @@ internal sealed class ServerSession : IDisposable
             var roster = new RosterExchange(options);
             var declared = options with { Owner = options.Jobs?.LastRules ?? options.Owner };
             var (run, accepted) = await ProveAsync(declared, roster, looks, bound, control, memories, turn.Answered, either.Token);
-            var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
+            var keepAlives = bound.KeepAlives(clock);
             var server = TrustedServer(roster, accepted);
-            if (!options.HasData && !accepted.WithoutData)
-            {
-                throw new NodeRefusedException("The server's release would take a node without data for a party. Upgrade the server.");
-            }
 
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job")) with { Run = run };
             var keyHash = Hash256.Of(server.PublicKey.Span);
@@ -176,8 +160,7 @@ internal sealed class ServerSession : IDisposable
             return new ServerSession(
                 control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
             {
-                OffersPrefetch = accepted.Prefetch, TakesAvailability = accepted.Availability, TakesSeenRows = accepted.HeldOutSeen,
-                TakesRosterStanding = accepted.RosterStanding, TakesSiteChanges = accepted.SiteSets, Roster = roster, Server = server,
+                TakesAvailability = accepted.Availability, Roster = roster, Server = server,
             };
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)
@@ -299,6 +282,10 @@ internal sealed class ServerSession : IDisposable
             answered();
             return (run, accepted);
         }
+        catch (RpcException e) when (VersionRefusal.TextOf(e) is { } text)
+        {
+            throw new NodeRefusedException(text, e) { NeedsUpgrade = true };
+        }
         catch (RpcException e) when (IsFinal(e.StatusCode))
         {
             throw new NodeRefusedException(e.Status.Detail, e) { Passes = CallFailure.SaysWhenToRetry(e) };
@@ -307,7 +294,7 @@ internal sealed class ServerSession : IDisposable
 
     /// <summary>Before the node can be elected: a leader's first beat must not wait for a handshake.</summary>
     private static async Task<HeartbeatCall> PulseAsync(
-        BoundChannel bound, CallOptions call, ICourier courier, OwnerRecord? record, KeepAlives? keepAlives, TimeProvider clock, CancellationToken cancellation)
+        BoundChannel bound, CallOptions call, ICourier courier, OwnerRecord? record, KeepAlives keepAlives, TimeProvider clock, CancellationToken cancellation)
     {
         var client = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Heartbeat));
         var pulse = new HeartbeatCall(() => client.Heartbeat(call), record, keepAlives, clock);

@@ -142,12 +142,18 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         }
 
         bool hasHandler = Allowed.TryGetValue(declared.Subject, out var handler);
-        if (order.HasChecksum && (declared.SumsStaySecret || handler is IJointSubject))
+        bool staysSecret = declared.SumsStaySecret || handler is IJointSubject;
+        if (!order.HasChecksum && !staysSecret)
+        {
+            return "the round has no checksum, so a damaged sum would go unnoticed";
+        }
+
+        if (order.HasChecksum && staysSecret)
         {
             return "the round has a checksum, which would describe a sum that must stay secret";
         }
 
-        if (order.LocksSums && (declared.SumsStaySecret || handler is IJointSubject))
+        if (order.LocksSums && staysSecret)
         {
             return "the round has locked sums, whose keys would reveal a sum that must stay secret";
         }

@@ -5,12 +5,12 @@ namespace DemoFl.Node.Owner;
 
 /// <summary>
 /// Keeps the digest of each run's fixed parties, one file for a run, where there is no <see cref="SiteRecord"/>: at an institution, in an
-/// embedded node, for a job that is not compared, and in release 6. None is deleted, because a finished run can be resumed. Thread-safe.
+/// embedded node, and for a job that is not compared. None is deleted, because a finished run can be resumed. Thread-safe.
 /// </summary>
 /// <param name="ownerFolder">The node's folder; null to keep the digests for the life of the process only.</param>
 internal sealed class PartySetStore(string? ownerFolder = null)
 {
-    /// <summary>An empty file beside each digest that release 6 did not write. Its set was compared with no other job's.</summary>
+    /// <summary>An empty file beside each digest whose set was compared with no other job's.</summary>
     private const string UncomparedExtension = ".uncompared";
 
     private readonly string? _folder = ownerFolder is null ? null : Path.Combine(ownerFolder, "fixed-parties");

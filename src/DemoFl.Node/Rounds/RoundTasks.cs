@@ -67,13 +67,6 @@ internal sealed class RoundTasks(
 
     public void Prepare(RoundOrder spec)
     {
-        if (spec.Handler() is not null && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
-        {
-            string text = $"the job uses rounds of release 2, which lack some rules of level strict. {old.Consent(spec.Layout)} "
-                + "Set level in the policy to refuse them";
-            _diagnostics.Report(NodeCodes.WeakerRoundsAnswered.Of(text).Within(options.Name));
-        }
-
         // A large model is fetched into the arrays that the previous round gives back.
         var (round, earlier) = (_open!, StreamedSum.Serves(spec) ? Task.WhenAll([_training, .. _closing]) : _training);
         _training = Task.WhenAll(earlier, background.StartAnswer("making the update", round, NoUpdate, async cancellation =>
@@ -136,7 +129,7 @@ internal sealed class RoundTasks(
         round.Submitted.TrySetResult();
 
         // The round after a calibration reuses its update, and an institution has the model already.
-        if (session.OffersPrefetch && !spec.IsCalibration() && options.KnownModel is null)
+        if (!spec.IsCalibration() && options.KnownModel is null)
         {
             _streams.Downloads.Prefetch(after: spec.Round);
         }

@@ -41,14 +41,14 @@ internal sealed class EphemeralKey(bool offers) : IHalfKey<PairKeys>
         EncapsulatedSecret? received = null;
         try
         {
-            received = asHolder && answer.IsHybrid ? _second!.Decapsulate(answer.Ciphertext.Span) : null;
+            received = asHolder ? _second!.Decapsulate(answer.Ciphertext.Span) : null;
             return new PairKeys(
                 _key.Agree(
                     (asHolder ? answer.PublicKey : offer.PublicKey).Span,
                     transcript.ToArray(),
                     asHolder ? ChannelRole.Holder : ChannelRole.Party,
                     offer.FirstRound.Value,
-                    received ?? _sent
+                    received ?? _sent!
                 )
             );
         }

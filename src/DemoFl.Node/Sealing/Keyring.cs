@@ -13,11 +13,8 @@ public sealed class Keyring(string name, IdentityKey identity, ReadOnlyMemory<by
     /// <summary>The node whose keys these are.</summary>
     public NodeId Id => new(new Hash256(identity.Id.Span));
 
-    /// <summary>Whether the node supports the hybrid suite; false when tests and benchmarks emulate a release 1 node.</summary>
-    public bool KnowsHybrid { get; init; } = true;
-
     /// <inheritdoc/>
-    IHalfKey<PairKeys> IKeyring<PairKeys>.Create(bool offers) => new EphemeralKey(offers && KnowsHybrid);
+    IHalfKey<PairKeys> IKeyring<PairKeys>.Create(bool offers) => new EphemeralKey(offers);
 
     /// <inheritdoc/>
     public byte[] Sign(string domain, byte[] statement) => identity.Sign(domain, statement);

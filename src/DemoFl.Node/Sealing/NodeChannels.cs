@@ -12,12 +12,11 @@ namespace DemoFl.Node.Sealing;
 /// <param name="keyring">The node's keys and trust policy.</param>
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="run">The run.</param>
-/// <param name="hybridOnly">Whether to refuse channels with nodes that support only the classical suite.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId run, bool hybridOnly = false) : IDisposable
+public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId run) : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly ChannelBook<PairKeys> _channels = new(run, keyring.Id, incarnation, keyring, hybridOnly);
+    private readonly ChannelBook<PairKeys> _channels = new(run, keyring.Id, incarnation, keyring);
 
     /// <inheritdoc cref="ChannelBook{TKeys}.Leaders"/>
     public LeaderSet? Leaders => Ask(b => b.Leaders);
@@ -51,9 +50,6 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
 
     /// <summary>The slot's current leader; null if there is no channel.</summary>
     public NodeId? HolderOf(Slot slot) => Ask(b => b.ToHolder(slot)?.Peer);
-
-    /// <summary>Whether the slot's leader has yet to confirm its supported suites. Nothing is sent to it until then.</summary>
-    public bool Awaits(Slot slot) => Ask(b => b.ToHolder(slot) is { IsSettled: false });
 
     /// <summary>Seals a message for a slot's leader; null if there is no channel.</summary>
     public (NodeId Receiver, PeerFrame Frame)? SealToHolder(
@@ -104,9 +100,13 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
         try
         {
             var content = PeerContents.Parse(plaintext);
-            return place.Kind == SealedKind.Confirm
-                ? Heard(channel, message.ToHolder, content, place)
-                : new OpenedMessage(content, place, null);
+            bool isConfirmation = message.ToHolder && place.Kind == SealedKind.Confirm;
+            if (isConfirmation && PeerContents.FromContent(content, place) is PeerMessage.Confirm { Nonce: { } nonce })
+            {
+                _channels.KeepNonce(sender, nonce);
+            }
+
+            return new OpenedMessage(content, place, null);
         }
         finally
         {
@@ -169,25 +169,6 @@ public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId
 
     /// <summary>Erases all keys.</summary>
     public void Dispose() => Do(b => b.Dispose());
-
-    private OpenedMessage Heard(PeerChannel<PairKeys> channel, bool toHolder, PeerContent content, SealContext place)
-    {
-        var said = (PeerMessage.Confirm)PeerContents.FromContent(content, place);
-        if (_channels.Hear(channel, toHolder, said) is not { } fault)
-        {
-            return new OpenedMessage(content, place, null);
-        }
-
-        byte[] whole = PeerContents.ToBytes(new PeerMessage.Confirm { Offer = fault.Offer });
-        var lastWord =
-            toHolder && fault.Offer is not null ? Seal(channel, toHolder: false, SealedKind.Confirm, null, default, whole) : null;
-        _channels.Close(channel);
-        return OpenedMessage.Refused($"the channel is closed: {fault.Reason}") with
-        {
-            LastWord = lastWord,
-            Offer = toHolder ? null : fault.Offer,
-        };
-    }
 
     private static byte[]? Seed(PairMask<PairKeys>? mask, RoundOrder order)
     {

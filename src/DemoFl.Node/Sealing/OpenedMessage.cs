@@ -6,12 +6,6 @@ namespace DemoFl.Node.Sealing;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct OpenedMessage(PeerContent? Content, SealContext? Context, string? Objection)
 {
-    /// <summary>What goes back to the sender nevertheless, for the two to begin again.</summary>
-    internal (NodeId Receiver, PeerFrame Frame)? LastWord { get; init; }
-
-    /// <summary>The offer with which the sender begins again; null where it does not.</summary>
-    internal SignedOffer? Offer { get; init; }
-
     internal static OpenedMessage Refused(string objection) => new(null, null, objection);
 
     /// <summary>Never the content.</summary>

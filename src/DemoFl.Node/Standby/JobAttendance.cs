@@ -10,7 +10,7 @@ namespace DemoFl.Node.Standby;
 
 /// <summary>
 /// Takes a node from job to job: waits for the next run, previews it, and sits it out or joins it with its dataset. Without a presence
-/// stream, as at a server of release 2, the node polls. Called by one node, sequentially.
+/// stream the node polls. Called by one node, sequentially.
 /// </summary>
 internal sealed class JobAttendance : IAsyncDisposable
 {
@@ -94,13 +94,22 @@ internal sealed class JobAttendance : IAsyncDisposable
         var presence = KeepPresenceAsync(over.Token);
         try
         {
-            return await AttendAsync(node, stop);
+            // A server without a run refuses only the presence stream.
+            var attending = AttendAsync(node, over.Token);
+            if (await Task.WhenAny(attending, _link.VersionRefusal) == attending)
+            {
+                return await attending;
+            }
+
+            await over.CancelAsync();
+            await ((Task)attending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw await _link.VersionRefusal;
         }
         finally
         {
             await over.CancelAsync();
             await presence.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!stop.IsCancellationRequested && Offer is { HasStandBy: true } && _holds.Has(Offer.Run))
+            if (!stop.IsCancellationRequested && Offer is not null && _holds.Has(Offer.Run))
             {
                 await _link.ReportOnceAsync(stop);
             }
@@ -258,7 +267,7 @@ internal sealed class JobAttendance : IAsyncDisposable
                 var turn = _link.Turn;
                 await WaitAsync([turn], _link.Now?.Run == finished ? RetryInterval : TimeSpan.Zero, stop);
             }
-            catch (NodeRefusedException thrown)
+            catch (NodeRefusedException thrown) when (!thrown.NeedsUpgrade)
             {
                 var refusal = TakeWait() ?? thrown;
                 bool isNews = Hold(refusal);

@@ -8,7 +8,7 @@ namespace DemoFl.Node.Standby;
 /// <summary>A job as a server announces it.</summary>
 /// <param name="Run">Stays the same while the job is suspended and resumed.</param>
 /// <param name="Terms">The part that the node enforces in every round.</param>
-/// <param name="Brief">The server's description; empty but for the task if the server is of release 1 or 2.</param>
+/// <param name="Brief">The server's description; empty but for the task at a node that chooses no datasets.</param>
 /// <param name="Digest">SHA-256 of the run id and the whole announcement.</param>
 internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash256 Digest)
 {
@@ -16,7 +16,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     private const int MaxReaders = 512;
 
     /// <summary>Whether the server takes presence streams.</summary>
-    public bool HasStandBy { get; init; }
+    public bool HasStandBy { get; init; } = true;
 
     /// <summary>The archive of the job's code, not yet verified; or empty.</summary>
     public ReadOnlyMemory<byte> Code { get; init; }
@@ -58,7 +58,6 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
         byte[] announcement = [.. Field.Of(run).Span, .. accepted.Job.ToByteArray()];
         return new JobOffer(run, terms, brief, Hash256.Of(announcement))
         {
-            HasStandBy = accepted.StandBy,
             Code = accepted.Code.Memory,
             Project = accepted.Job.Project,
         };

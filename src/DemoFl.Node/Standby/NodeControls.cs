@@ -31,7 +31,7 @@ internal sealed class NodeControls(string state, string node)
         return [.. folders.Select(folder => folder.Name).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Shows the owner's commands that this node obeys them. A node of an earlier release would not.</summary>
+    /// <summary>Shows the owner's commands that this node obeys them.</summary>
     public void Register() => Attempt(CreateFolder);
 
     public void Pause() => Mark(PauseMark);

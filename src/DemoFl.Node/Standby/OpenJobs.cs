@@ -34,7 +34,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
         node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
-        node = node with { AcceptsUnsignedCode = data.AcceptsUnsignedCode, BeforeVector = data.BeforeVector, IsQueued = data.IsQueued };
+        node = node with { BeforeVector = data.BeforeVector, IsQueued = data.IsQueued };
         node = node with { ObjectionToParties = order => data.ObjectionToParties(offer, order) };
         node = node with { ChargeProject = (order, answer) => data.ChargeProject(offer, order, answer) };
         bool isApproved = owner.ApprovesJobs || offer.Declaration.NeedsApproval || offer.Project is not "";
@@ -122,8 +122,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         return holdup.ToException(node.Name, cause.Message.TrimEnd('.'));
     }
 
-    private static bool IsWeaker(Declaration? round, ProtectionLevel? job) =>
-        job is not null && (round?.Protection == Protection.Release2 || round?.Level < job);
+    private static bool IsWeaker(Declaration? round, ProtectionLevel? job) => round?.Level < job;
 
     /// <summary>Whether two announcements ask for the same rows, under the same approval.</summary>
     private static bool AskForSameData(JobOffer known, JobOffer offer)

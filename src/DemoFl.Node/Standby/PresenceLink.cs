@@ -10,9 +10,6 @@ namespace DemoFl.Node.Standby;
 /// <summary>A node's presence stream to the coordinator: sends its listed datasets and holds, and hears of each run. Thread-safe.</summary>
 internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConnection> servers, IJobOwner owner, JobHolds holds)
 {
-    /// <summary>A server of release 1 or 2 audits every attempt.</summary>
-    private static readonly TimeSpan AfterUnimplemented = TimeSpan.FromMinutes(10);
-
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(5);
 
@@ -25,6 +22,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private readonly ChangeSignal _change = new();
     private readonly ChangeSignal _turn = new();
     private readonly ChangeSignal _lost = new();
+    private readonly TaskCompletionSource<NodeRefusedException> _versionRefusal = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
     /// The keys of the servers with an open stream. Two addresses may lead to one server, which keeps one stream per node.
@@ -37,6 +35,9 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
 
     /// <summary>The reason that a server refused this node, or the node that server, since the last connection; otherwise null.</summary>
     public string? Refusal => _standing is null ? _refusal : null;
+
+    /// <summary>Completes if a server has another version of the protocol.</summary>
+    public Task<NodeRefusedException> VersionRefusal => _versionRefusal.Task;
 
     /// <summary>The coordinator's latest notice; null while there is no connection.</summary>
     public Standing? Now => _standing;
@@ -96,6 +97,11 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 rejection = null;
                 pause = Backoff.Delay(attempt);
             }
+            catch (NodeRefusedException e) when (e.NeedsUpgrade)
+            {
+                _versionRefusal.TrySetResult(e);
+                return;
+            }
             catch (Exception e) when (e is NodeRefusedException or RecordException or WireFormatException)
             {
                 pause = AfterRejection;
@@ -108,7 +114,6 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             catch (Exception e) when (e is RpcException or OperationCanceledException or IOException or InvalidOperationException)
             {
                 // The node's own attempts to join report an unreachable server.
-                pause = e is RpcException { StatusCode: StatusCode.Unimplemented } ? AfterUnimplemented : null;
             }
 
             bool hasLasted = TimeProvider.System.GetElapsedTime(began) > AfterRejection;

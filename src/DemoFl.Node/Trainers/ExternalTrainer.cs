@@ -222,7 +222,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     {
         var result = await InvokeAsync(spec, run, cancellation);
         WarnOfMetrics(spec, result);
-        return _job!.ReadsExtendedFigures ? result : result with { AccuracyRemainder = 0, IsAsReceived = false };
+        return result;
     }
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)

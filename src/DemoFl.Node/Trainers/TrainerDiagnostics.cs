@@ -14,7 +14,7 @@ internal static class TrainerDiagnostics
     public static IEnumerable<Diagnostic> Read(IEnumerable<TrainerDiagnostic> sent) =>
         sent.Take(MaxPerReply).Where(one => !string.IsNullOrWhiteSpace(one.Text)).Select(DiagnosticOf);
 
-    /// <summary>A well-formed code need not be declared: it may be the owner's own, or that of a later release.</summary>
+    /// <summary>A well-formed code need not be declared: it may be the owner's own.</summary>
     private static Diagnostic DiagnosticOf(TrainerDiagnostic sent)
     {
         string text = LineOf(sent.Text, MaxText);

@@ -22,10 +22,8 @@ public static class ChannelBook
 /// <param name="self">This node.</param>
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="keyring">The node's keys and trust policy.</param>
-/// <param name="hybridOnly">Whether channels of the classical suite are refused, also with nodes that know no other.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incarnation, IKeyring<TKeys> keyring, bool hybridOnly = false)
-    : IDisposable
+public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incarnation, IKeyring<TKeys> keyring) : IDisposable
     where TKeys : class, IChannelKeys
 {
     private readonly SlotChannels<TKeys> _slots = new();
@@ -50,13 +48,13 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         _parties.Offer(key => new KeyOffer(run, leaders.Term, slot, self, incarnation, firstRound, key));
 
     /// <summary>Authenticates an offer; returns the error, or null.</summary>
-    public string? Judge(SignedOffer signed) => Judge(signed, StatementOf(signed.Offer));
+    public string? Judge(SignedOffer signed) => Judge(signed, signed.Offer.Statement());
 
     /// <summary>Authenticates and answers an offer, or returns the error. A second offer never resets a channel.</summary>
     public (SignedAnswer? Answer, string? Objection) Answer(SignedOffer signed)
     {
         var offer = signed.Offer;
-        byte[] answered = StatementOf(offer);
+        byte[] answered = offer.Statement();
         string? objection;
         if (Leaders is null || offer.Run != run || !Leaders.Seats.Contains(offer.Seat))
         {
@@ -77,7 +75,7 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         }
 
         using var key = keyring.Create(offers: false);
-        if ((IsHybrid(offer) ? key.Encapsulate(offer.EncapsulationKey) : default(ReadOnlyMemory<byte>)) is not { } ciphertext)
+        if (key.Encapsulate(offer.EncapsulationKey) is not { } ciphertext)
         {
             return (null, ChannelBook.NoEncapsulationKey);
         }
@@ -89,7 +87,7 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
             return (null, ChannelBook.NoKey);
         }
 
-        _slots.Add(new PeerChannel<TKeys>(keys, offer.Holder, offer.Seat, signed.Signer.PublicKey) { IsHybrid = answer.IsHybrid });
+        _slots.Add(new PeerChannel<TKeys>(keys, offer.Holder, offer.Seat, signed.Signer.PublicKey));
         return (new SignedAnswer(answer, keyring.Own, keyring.Sign(KeyAnswer.Domain, statement)), null);
     }
 
@@ -99,37 +97,11 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
     /// </summary>
     public string? Accept(NodeId sender, SignedAnswer signed) => _parties.Accept(sender, signed);
 
-    /// <summary>
-    /// Checks the peer's confirmation for a downgrade; null if the channel is acceptable. Two hybrid-capable nodes agree on the classical
-    /// suite only if the hybrid offer was stripped, by a release 1 server or one that records for later decryption. They close the channel
-    /// and restart from the offer that the leader seals to the party.
-    /// </summary>
-    /// <remarks>The host sends the leader's final message, then calls <see cref="Close"/>.</remarks>
-    public ChannelFault? Hear(PeerChannel<TKeys> channel, bool toHolder, PeerMessage.Confirm said)
-    {
-        if (toHolder && said.Nonce is { } nonce)
-        {
-            _parties.KeepNonce(channel.Peer, nonce);
-        }
-
-        var hybridOffer = said.Offer is { Offer.IsHybrid: true } whole ? whole : null;
-        return (channel.IsHybrid, !said.IsClassical && keyring.KnowsHybrid) switch
-        {
-            (true, _) => null,
-            (_, true) => new ChannelFault("the hybrid offer was stripped (downgrade)", toHolder ? _parties.Published : hybridOffer),
-            _ => hybridOnly ? new ChannelFault("the node's release does not know the hybrid suite", null) : null,
-        };
-    }
+    /// <summary>Keeps the standing nonce with which a party has confirmed its channel.</summary>
+    public void KeepNonce(NodeId party, Nonce nonce) => _parties.KeepNonce(party, nonce);
 
     /// <summary>The standing nonce that a party has confirmed its channel with; null if its mask of a round cannot be derived.</summary>
     public Nonce? NonceOf(NodeId party, Round round) => ToParty(party)?.Keys.Reaches(round) == true ? _parties.NonceOf(party) : null;
-
-    /// <summary>Erases a channel.</summary>
-    public void Close(PeerChannel<TKeys> channel)
-    {
-        _slots.Close(channel);
-        _parties.Close(channel);
-    }
 
     /// <summary>The channel to a slot's current leader.</summary>
     public PeerChannel<TKeys>? ToHolder(Slot slot) => _slots.Find(slot);
@@ -147,15 +119,10 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
 
     /// <summary>
     /// The associated data for an outgoing message, in the given round or else the channel's oldest. Null if that round's keys are
-    /// unavailable or the channel is not settled.
+    /// unavailable.
     /// </summary>
     public SealContext? PlaceOf(PeerChannel<TKeys> channel, SealedKind kind, Round? round, Attempt attempt)
     {
-        if (!channel.Carries(kind))
-        {
-            return null;
-        }
-
         var at = round ?? channel.Keys.Oldest;
         Term term;
         if (SealContext.BelongsToRound(kind))
@@ -184,11 +151,6 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         if (channel is null || channel.Peer != place.Sender || channel.Seat.Slot != place.Slot)
         {
             return (null, "there is no channel with that node for that slot");
-        }
-
-        if (!channel.Carries(place.Kind))
-        {
-            return (null, "it comes before its sender has said which suites it knows");
         }
 
         bool isOver =
@@ -235,7 +197,7 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
 
         PairMask<TKeys>? Pair(PeerChannel<TKeys>? channel, Slot later)
         {
-            if (channel is not { IsSettled: true } || !channel.Keys.Reaches(order.Round))
+            if (channel is null || !channel.Keys.Reaches(order.Round))
             {
                 return null;
             }
@@ -259,29 +221,17 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         _parties.Dispose();
     }
 
-    private bool IsHybrid(KeyOffer offer) => offer.IsHybrid && keyring.KnowsHybrid;
-
-    /// <summary>An offer's bytes in the suite that this node answers it under.</summary>
-    private byte[] StatementOf(KeyOffer offer) => IsHybrid(offer) ? offer.HybridStatement() : offer.Statement();
-
-    /// <summary>Verifies one signature only: the hybrid one covers everything that the classical one does.</summary>
     private string? Judge(SignedOffer signed, byte[] statement) =>
         signed.Offer.Run != run
             ? "it is of another run"
-            : keyring.Objection(
-                signed.Offer.Holder,
-                signed.Signer,
-                KeyOffer.Domain,
-                statement,
-                IsHybrid(signed.Offer) ? signed.HybridSignature : signed.Signature
-            );
+            : keyring.Objection(signed.Offer.Holder, signed.Signer, KeyOffer.Domain, statement, signed.Signature);
 
     private bool IsSigned(PeerChannel<TKeys>? by, string domain, byte[] statement, ReadOnlyMemory<byte> signature) =>
         by is not null && keyring.Verify(by.Peer, by.PublicKey, domain, statement, signature);
 
     private static PairMask<TKeys>? Mask(PeerChannel<TKeys>? channel, RoundOrder order, LeaderSet leaders, Nonce nonce)
     {
-        if (channel is not { IsSettled: true } || !channel.Keys.Reaches(order.Round))
+        if (channel is null || !channel.Keys.Reaches(order.Round))
         {
             return null;
         }

@@ -8,9 +8,6 @@ public interface IKeyring<TKeys>
     /// <summary>This node's name, key and certificate.</summary>
     Credentials Own { get; }
 
-    /// <summary>Whether this node knows <see cref="KeyOffer.HybridSuite"/>, as all since the second release do.</summary>
-    bool KnowsHybrid => true;
-
     /// <summary>Creates an ephemeral key for an offer or an answer.</summary>
     IHalfKey<TKeys> Create(bool offers);
 
@@ -39,7 +36,7 @@ public interface IHalfKey<out TKeys> : IDisposable
     /// <summary>The ECDH public key.</summary>
     ReadOnlyMemory<byte> PublicKey { get; }
 
-    /// <summary>The ML-KEM encapsulation key of a hybrid offer; otherwise empty.</summary>
+    /// <summary>The ML-KEM encapsulation key of an offer; otherwise empty.</summary>
     ReadOnlyMemory<byte> EncapsulationKey { get; }
 
     /// <summary>Encapsulates an ML-KEM secret for <see cref="Agree"/> and returns the ciphertext; null if the key is invalid.</summary>

@@ -11,12 +11,8 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
     private IHalfKey<TKeys>? _key;
     private KeyOffer? _offer;
 
-    /// <summary>The offer's encoding and hash in each suite, computed once for all answers.</summary>
-    private (byte[] Bytes, Hash256 Hash) _classical,
-        _hybrid;
-
-    /// <summary>The present seat's offer as published; null without one.</summary>
-    public SignedOffer? Published { get; private set; }
+    /// <summary>The offer's encoding and hash, computed once for all answers.</summary>
+    private (byte[] Bytes, Hash256 Hash) _offered;
 
     public PeerChannel<TKeys>? Find(NodeId party) => _parties.GetValueOrDefault(party);
 
@@ -31,15 +27,9 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         Dispose();
         _key = keyring.Create(offers: true);
         _offer = offer(_key.PublicKey) with { EncapsulationKey = _key.EncapsulationKey };
-        _classical = Hashed(_offer.Statement());
-        _hybrid = Hashed(_offer.HybridStatement());
-        Published = new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, _classical.Bytes))
-        {
-            HybridSignature = _offer.IsHybrid ? keyring.Sign(KeyOffer.Domain, _hybrid.Bytes) : default,
-        };
-        return Published;
-
-        static (byte[], Hash256) Hashed(byte[] statement) => (statement, Hash256.Of(statement));
+        byte[] statement = _offer.Statement();
+        _offered = (statement, Hash256.Of(statement));
+        return new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, statement));
     }
 
     /// <summary>
@@ -57,8 +47,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
     public string? Accept(NodeId sender, SignedAnswer signed)
     {
         var answer = signed.Answer;
-        var answered = answer.IsHybrid ? _hybrid : _classical;
-        if (_offer is null || _key is null || answer.OfferHash != answered.Hash)
+        if (_offer is null || _key is null || answer.OfferHash != _offered.Hash)
         {
             return "it answers another offer than this node's";
         }
@@ -73,7 +62,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
             return objection;
         }
 
-        if (_key.Agree(_offer, answer, KeyAnswer.Transcript(answered.Bytes, statement), asHolder: true) is not { } keys)
+        if (_key.Agree(_offer, answer, KeyAnswer.Transcript(_offered.Bytes, statement), asHolder: true) is not { } keys)
         {
             return ChannelBook.NoKey;
         }
@@ -82,11 +71,9 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _counts[sender] = taken + 1;
         Find(sender)?.Keys.Dispose();
         _nonces.Remove(sender);
-        _parties[sender] = new PeerChannel<TKeys>(keys, sender, _offer.Seat, signed.Signer.PublicKey) { IsHybrid = answer.IsHybrid };
+        _parties[sender] = new PeerChannel<TKeys>(keys, sender, _offer.Seat, signed.Signer.PublicKey);
         return null;
     }
-
-    public void Close(PeerChannel<TKeys> channel) => _parties.Erase(c => c == channel);
 
     public void CloseRound(Round round) => _parties.Erase(c => !c.Close(round));
 
@@ -100,7 +87,6 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _key?.Dispose();
         _key = null;
         _offer = null;
-        Published = null;
     }
 
     private string? ObjectionTo(NodeId sender, KeyAnswer answer, Hash256 hash, int taken)

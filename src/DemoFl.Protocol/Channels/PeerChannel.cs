@@ -9,18 +9,6 @@ namespace DemoFl.Protocol;
 public sealed record PeerChannel<TKeys>(TKeys Keys, NodeId Peer, Seat Seat, ReadOnlyMemory<byte> PublicKey)
     where TKeys : class, IChannelKeys
 {
-    /// <summary>Whether its keys come from both secrets of <see cref="KeyOffer.HybridSuite"/>.</summary>
-    public bool IsHybrid { get; init; }
-
-    /// <summary>
-    /// Whether messages other than the confirmation may pass. With classical keys, the peer must first confirm that it supports no other
-    /// suite, which rules out a downgrade.
-    /// </summary>
-    public bool IsSettled => IsHybrid || Keys.IsConfirmed;
-
-    /// <summary>Whether a message of this kind may go through it now.</summary>
-    public bool Carries(SealedKind kind) => IsSettled || kind == SealedKind.Confirm;
-
     /// <summary>
     /// Ratchets past a round. Returns false if the keys cannot reach it, which makes the channel unusable. An unconfirmed channel keeps its
     /// initial keys for the confirmation.

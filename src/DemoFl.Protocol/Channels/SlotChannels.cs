@@ -46,8 +46,6 @@ internal sealed class SlotChannels<TKeys> : IDisposable
         }
     }
 
-    public void Close(PeerChannel<TKeys> channel) => _present.Erase(c => c == channel);
-
     public void CloseRound(Round round)
     {
         _present.Erase(c => !c.Close(round));

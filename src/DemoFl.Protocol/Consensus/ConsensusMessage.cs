@@ -10,10 +10,10 @@ namespace DemoFl.Protocol;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ConsensusMessage(Ballot Ballot)
 {
-    /// <summary>The speaker's disk; null from members of release 1, which say nothing of it.</summary>
+    /// <summary>The speaker's disk, which its machine adds to every message that it sends.</summary>
     public DiskId? Speaker { get; init; }
 
-    /// <summary>The receiver's progress as the sender remembers it; null if unknown, and before version 0.3.</summary>
+    /// <summary>The receiver's progress as the sender remembers it; null if unknown.</summary>
     public Watermark? Watermark { get; init; }
 
     /// <summary>Would you vote for me in this ballot? Binds nobody and changes nothing.</summary>

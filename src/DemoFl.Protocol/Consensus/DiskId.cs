@@ -4,11 +4,11 @@ namespace DemoFl.Protocol;
 /// Identifies a Raft member's storage; drawn at random when it starts on an empty disk. A changed id means that its earlier votes and
 /// acknowledgements are lost.
 /// </summary>
-/// <param name="Value">0 for release 1 disks, which had no id.</param>
+/// <param name="Value">0 for a stored log without an id.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct DiskId(ulong Value)
 {
-    /// <summary>A release 1 disk, whose member is a voter.</summary>
+    /// <summary>The disk of such a log, whose member is a voter.</summary>
     public static readonly DiskId Unnumbered;
 
     /// <inheritdoc/>

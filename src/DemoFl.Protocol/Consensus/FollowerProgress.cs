@@ -12,11 +12,8 @@ internal sealed class FollowerProgress(NodeId node, long next, TimeSpan heard)
 
     public NodeId Node => node;
 
-    /// <summary>As it last said; null before, and in release 1.</summary>
+    /// <summary>As it last said; null before that.</summary>
     public DiskId? Disk { get; set; }
-
-    /// <summary>It does not say which disk it has: nor does it understand what is said of disks.</summary>
-    public bool IsOfRelease1 { get; set; }
 
     /// <summary>Its disk is to be admitted: until then nothing that it has saved counts.</summary>
     public bool IsNew { get; private set; }

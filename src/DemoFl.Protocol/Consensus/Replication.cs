@@ -123,13 +123,11 @@ internal sealed class Replication
         Send(follower);
     }
 
-    /// <summary>
-    /// The disk that is to be admitted now, once. None while some member is of release 1: it would not understand the entry, and might be needed for a majority.
-    /// </summary>
+    /// <summary>The disk that is to be admitted now, once.</summary>
     public Agreement.DiskAdmitted? Admission(NodeId from)
     {
         var follower = _followers.First(f => f.Node == from);
-        if (follower is not { IsNew: true, IsProposed: false, Disk: { } disk } || _followers.Any(f => f.IsOfRelease1))
+        if (follower is not { IsNew: true, IsProposed: false, Disk: { } disk })
         {
             return null;
         }
@@ -150,7 +148,7 @@ internal sealed class Replication
             _followers[index] = follower = new FollowerProgress(from, _log.Last.Index + 1, follower.Heard);
         }
 
-        (follower.Disk, follower.IsOfRelease1) = (disk, disk is null);
+        follower.Disk = disk;
         return follower;
     }
 

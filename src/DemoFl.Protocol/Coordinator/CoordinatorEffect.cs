@@ -83,7 +83,7 @@ public abstract record JournalEntry
 }
 
 /// <summary>What an operator would want to see, as it happens.</summary>
-public abstract partial record CoordinatorEvent
+public abstract record CoordinatorEvent
 {
     private CoordinatorEvent()
     {
@@ -121,6 +121,9 @@ public abstract partial record CoordinatorEvent
     /// <summary>A round entered a stage.</summary>
     public sealed record StageReached(Round Round, RoundStage Stage, int Parties) : CoordinatorEvent;
 
+    /// <summary>A node lacks an ability that the run needs, so it is neither a party nor a leader.</summary>
+    public sealed record TurnedAway(NodeId Node, string Name, string Reason) : CoordinatorEvent;
+
     /// <summary>A party or leader will not take part.</summary>
     public sealed record Refused(Round Round, NodeId Node, string Reason) : CoordinatorEvent
     {
@@ -131,7 +134,7 @@ public abstract partial record CoordinatorEvent
         public bool IsFinal { get; init; }
 
         /// <inheritdoc cref="NodeMessage.Declined.Cause"/>
-        public DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        public DeclineCause Cause { get; init; } = DeclineCause.Refused;
     }
 
     /// <summary>
@@ -145,7 +148,7 @@ public abstract partial record CoordinatorEvent
         public bool IsRepeat { get; init; }
 
         /// <summary>The party's own cause, for <see cref="OutCause.Declined"/>.</summary>
-        public DeclineCause DeclineCause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        public DeclineCause DeclineCause { get; init; } = DeclineCause.Refused;
 
         /// <summary>The cause of an absence as the host knows it, such as a missing approval; null if it knows none.</summary>
         public string? Explanation { get; init; }

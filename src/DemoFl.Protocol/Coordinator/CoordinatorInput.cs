@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>What happens to a coordinator. The host has authenticated every node and verified every signature.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public abstract partial record CoordinatorInput
+public abstract record CoordinatorInput
 {
     private CoordinatorInput()
     {
@@ -12,46 +12,11 @@ public abstract partial record CoordinatorInput
     /// A node joined; <paramref name="CanLead"/> is false for all but one of the nodes that a process hosts. The connection's number tells a
     /// process that joined again from its earlier connection.
     /// </summary>
-    public sealed partial record NodeArrived(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection = 0)
+    public sealed record NodeArrived(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection = 0)
         : CoordinatorInput
     {
-        /// <summary>The node's declaration at its join. The released properties below are views of it; a new one needs none.</summary>
-        internal Capabilities Capabilities { get; init; } = CapabilitySets.CurrentRounds;
-
-        /// <summary>Decides which rounds the node can take part in.</summary>
-        public NodeRelease Release
-        {
-            get => Capabilities.ToRelease();
-            init => Capabilities = Capabilities.WithRelease(value);
-        }
-
         /// <summary>Whether the node's trainer cannot compute the gradients of L-BFGS.</summary>
-        public bool IsSgdOnly
-        {
-            get => Capabilities.Has(Capabilities.SgdOnly);
-            init => Capabilities = Capabilities.With(Capabilities.SgdOnly, value);
-        }
-
-        /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
-        public bool SignsEarly
-        {
-            get => Capabilities.Has(Capabilities.SignsEarly);
-            init => Capabilities = Capabilities.With(Capabilities.SignsEarly, value);
-        }
-
-        /// <summary>Whether the node knows <see cref="RoundOrder.HasChecksum"/>.</summary>
-        public bool KnowsChecksum
-        {
-            get => Capabilities.Has(Capabilities.Checksums);
-            init => Capabilities = Capabilities.With(Capabilities.Checksums, value);
-        }
-
-        /// <summary>Whether the node knows <see cref="RoundOrder.Path"/>.</summary>
-        public bool LocksSums
-        {
-            get => Capabilities.Has(Capabilities.Locks);
-            init => Capabilities = Capabilities.With(Capabilities.Locks, value);
-        }
+        public bool IsSgdOnly { get; init; }
 
         /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
         public TimeSpan TrainingTime { get; init; }

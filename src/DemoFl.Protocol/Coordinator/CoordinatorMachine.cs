@@ -82,7 +82,10 @@ public sealed class CoordinatorMachine
     public int CommittedRounds => _run.CommittedRounds;
 
     /// <summary>The reason to reject the nodes that cannot compute gradients, while L-BFGS is under way; otherwise null.</summary>
-    public string? SgdOnlyObjection => _run.RequiresGradients ? EarlierNodes.SgdOnlyObjection : null;
+    public string? SgdOnlyObjection =>
+        _run.RequiresGradients
+            ? "the run has begun with solver lbfgs, which needs the built-in trainer; use that, or have a new run started with solver sgd"
+            : null;
 
     /// <summary>For those who look on.</summary>
     public CoordinatorView View { get; }
@@ -446,7 +449,7 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        _run.AdaptTo(_members, effects);
+        _run.SkipExposingEvaluation();
         if (_run.Outcome is { } outcome)
         {
             Finish(outcome, effects);

@@ -122,14 +122,11 @@ public sealed record CoordinatorRules(
     /// <summary>The pause between aborted rounds; null for none at the machine, and for the default at a server.</summary>
     public BackoffRules? Backoff { get; init; }
 
-    /// <summary>
-    /// Whether a party's reason for declining is one that no retry changes; null if every abort is retried. Such refusals end the run once
-    /// they put k_min out of reach. Must be a pure function.
-    /// </summary>
-    public Func<string, bool>? IsFinalRefusal { get; init; }
+    /// <summary>Whether refusals that no retry changes end the run once they put a round's k_min out of reach.</summary>
+    public bool EndsAtRefusal { get; init; }
 
     /// <summary>
-    /// Whether a run without <see cref="IsFinalRefusal"/> ends once so many parties have refused a round that the others cannot answer it.
+    /// Whether a run without <see cref="EndsAtRefusal"/> ends once so many parties have refused a round that the others cannot answer it.
     /// Otherwise the round is repeated up to the limit of aborts.
     /// </summary>
     public bool EndsWithoutWillingParties { get; init; }
@@ -140,7 +137,7 @@ public sealed record CoordinatorRules(
     /// </summary>
     public TimeSpan? DeadlineCap { get; init; }
 
-    /// <summary>The upload deadline that a round request carries. Nodes of every release give their trainers this long.</summary>
+    /// <summary>The upload deadline that a round request carries. Nodes give their trainers this long.</summary>
     internal TimeSpan LatestUpload => DeadlineCap > UploadDeadline ? DeadlineCap.Value : UploadDeadline;
 
     /// <summary>How leaders are watched, replaced and relieved.</summary>
@@ -157,9 +154,6 @@ public sealed record CoordinatorRules(
     /// the sites that are away or too small. Null if the run needs all its sites.
     /// </summary>
     internal TimeSpan? SettleAfter { get; init; }
-
-    /// <summary>Whether pair keys come from the hybrid suite alone, so that nodes of the first release cannot take part.</summary>
-    public bool HybridKeys { get; init; }
 
     /// <summary>Whether leaders compute on their shares of each sum, which a checksum would then describe. Set by the host.</summary>
     public bool SumsStaySecret { get; init; }

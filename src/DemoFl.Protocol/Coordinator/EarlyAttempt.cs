@@ -33,7 +33,7 @@ internal sealed class EarlyAttempt(RoundOrder spec, LeaderSet leaders)
     /// <summary>Abandons the attempt: a replacement voids the leaders' signatures.</summary>
     public void Void() => _isVoid = true;
 
-    /// <summary>Abandons the attempt as soon as a leader rejoins: it may have come back as an older release.</summary>
+    /// <summary>Abandons the attempt as soon as a leader rejoins: its new connection has no invitation.</summary>
     public void Watch(CoordinatorInput input) => _isVoid |= input is CoordinatorInput.NodeArrived m && leaders.SeatOf(m.Node) is not null;
 
     /// <summary>Records a leader's report. Returns false for any other input.</summary>

@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>
 /// Decides whether the refusals that no retry changes end a run. A query ends if they put its round's k_min out of reach
-/// (<see cref="CoordinatorRules.IsFinalRefusal"/>). Another run may repeat a round with other parties, so its refusals add up from one
+/// (<see cref="CoordinatorRules.EndsAtRefusal"/>). Another run may repeat a round with other parties, so its refusals add up from one
 /// attempt to the next, until too few parties are left (<see cref="CoordinatorRules.EndsWithoutWillingParties"/>).
 /// </summary>
 internal sealed class LastingRefusals(CoordinatorRules rules, Membership members, Func<Member, bool> objectsToLeaders)
@@ -18,12 +18,10 @@ internal sealed class LastingRefusals(CoordinatorRules rules, Membership members
     /// <summary>The refusals that end the run if the open round aborts; otherwise none.</summary>
     public IReadOnlyList<CoordinatorEvent.Refused> Final { get; private set; } = [];
 
-    private bool JudgesEachRoundAlone => rules.IsFinalRefusal is not null;
-
     public void Open(RoundOrder round, Question question)
     {
         Final = [];
-        if (JudgesEachRoundAlone)
+        if (rules.EndsAtRefusal)
         {
             _refusals.Clear();
             _tolerated = round.Participants.Length - round.KMin;
@@ -72,9 +70,9 @@ internal sealed class LastingRefusals(CoordinatorRules rules, Membership members
 
     private bool IsLasting(NodeId party, Decline decline, bool hasLostLeader)
     {
-        if (JudgesEachRoundAlone)
+        if (rules.EndsAtRefusal)
         {
-            return rules.IsFinal(decline);
+            return decline.IsFinal;
         }
 
         bool isAboutLeaders = hasLostLeader || (members.Find(party) is { } member && objectsToLeaders(member));

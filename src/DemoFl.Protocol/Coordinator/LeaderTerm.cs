@@ -152,7 +152,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Te
             return;
         }
 
-        if (offer.FirstRound != _firstRound && !EarlierNodes.SkipsRoundZero(offer.FirstRound, _firstRound))
+        if (offer.FirstRound != _firstRound)
         {
             Vacate(node, LossCause.Distrusted, "its key offer starts at another round");
         }

@@ -1,12 +1,14 @@
 namespace DemoFl.Protocol;
 
 /// <summary>A node that is connected now, as its <see cref="CoordinatorInput.NodeArrived"/> describes it.</summary>
-internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection, Capabilities Capabilities)
+internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection)
 {
     /// <summary>The node's id as lists spell it.</summary>
     public string Id { get; } = Node.Value.ToString();
 
     public required bool HasData { get; init; }
+
+    public required bool IsSgdOnly { get; init; }
 
     public required IReadOnlySet<string> AcceptedLeaders { get; init; }
 
@@ -14,13 +16,12 @@ internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation,
     public bool HasList => HasData && AcceptedLeaders.Count > 0;
 
     public static Member Of(CoordinatorInput.NodeArrived arrival) =>
-        new(arrival.Node, arrival.Name, arrival.Incarnation, arrival.CanLead, arrival.Connection, arrival.Capabilities)
+        new(arrival.Node, arrival.Name, arrival.Incarnation, arrival.CanLead, arrival.Connection)
         {
             HasData = arrival.HasData,
+            IsSgdOnly = arrival.IsSgdOnly,
             AcceptedLeaders = arrival.AcceptedLeaders.ToHashSet(),
         };
-
-    public bool Has(Capabilities wanted) => Capabilities.Has(wanted);
 
     public bool IsIn(IReadOnlySet<string> list) => list.Contains(Name) || list.Contains(Id);
 
@@ -55,13 +56,7 @@ internal sealed class Membership
     public IReadOnlyList<Member> Keyed => Sorted(_keyed.Select(id => _members[id]));
 
     /// <summary>The nodes that cannot take part in L-BFGS.</summary>
-    public IReadOnlyList<Member> WithoutGradients =>
-        Sorted(_members.Values.Where(m => (m.Has(Capabilities.SgdOnly) && m.HasData) || !EarlierNodes.KnowsDetails(m)));
-
-    /// <summary>Whether every node that could take a slot signs early.</summary>
-    public bool CandidatesSignEarly => _members.Values.All(m => m.Has(Capabilities.SignsEarly) || !m.CanLead);
-
-    public bool AllHave(Capabilities wanted) => _members.Values.All(m => m.Has(wanted));
+    public IReadOnlyList<Member> WithoutGradients => Sorted(_members.Values.Where(m => m.IsSgdOnly && m.HasData));
 
     public Member? Find(NodeId node) => _members.GetValueOrDefault(node);
 

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>
 /// The outages that parties have reported, and whose end they will report. A round that cannot reach k_min without these parties would
-/// only spend the others' updates, so it does not open. A node of an earlier release reports nothing, and counts as able.
+/// only spend the others' updates, so it does not open.
 /// </summary>
 internal sealed class PartyOutages(BackoffRules? rules)
 {

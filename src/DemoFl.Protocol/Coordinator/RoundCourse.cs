@@ -37,20 +37,14 @@ internal sealed class RoundCourse(
 
     public void Open(RoundOrder spec, Question question, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        // Every connected node verifies the request, and may replace a leader.
-        spec = spec with { HasChecksum = !rules.SumsStaySecret && members.AllHave(Capabilities.Checksums) };
         spec = parties.Announce(spec, effects);
-        spec = parties.WithCodeTerms(spec, effects);
+        spec = spec with { HasChecksum = !rules.SumsStaySecret, CodeTerms = spec.Delivery.HasLeaders ? rules.CodeTerms : null };
         spec = spec with { Path = PathOf(spec, question) };
         refusals.Open(spec, question);
         _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual) { Refusals = refusals };
         _round.Open(effects);
         _attendance.Open(spec);
-
-        // Where leaders intersect, an older replacement would drop shares of a third attempt that overtake its control stream.
-        if (spec.Path != ReleasePath.Immediate
-            && leaders.Seated?.Seats.All(s => members.Find(s.Holder)?.Has(Capabilities.SignsEarly) == true) == true
-            && (!rules.Care.LeadersIntersect || members.CandidatesSignEarly))
+        if (spec.Path != ReleasePath.Immediate && leaders.Seated is not null)
         {
             _round.BeginEarlyAttempt(effects);
         }
@@ -107,7 +101,7 @@ internal sealed class RoundCourse(
 
     private ReleasePath PathOf(RoundOrder spec, Question question)
     {
-        if (rules.SumsStaySecret || !spec.Admits(ReleasePath.Locked, leaders.Seated) || !members.AllHave(Capabilities.Locks))
+        if (rules.SumsStaySecret || !spec.Admits(ReleasePath.Locked, leaders.Seated))
         {
             return ReleasePath.Separate;
         }

@@ -22,7 +22,6 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>The distinct reasons that a refused run's outcome quotes. The events have all.</summary>
     private const int RefusalsShown = 3;
 
-    private readonly EarlierNodes _earlier = new();
     private NextStep _next = runParties.Bind(progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next);
     private Absence _absence = new();
     private ImmutableArray<CoordinatorEvent.Refused> _awaited = [];
@@ -74,7 +73,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     private NextStep? IfSkipped => Training?.IfSkipped ?? (NextQuestion as SubjectQuestion)?.IfSkipped;
 
-    private bool Calibrates => _earlier.AllowDetails && Training?.Details?.Purpose == RoundPurpose.Calibration;
+    private bool Calibrates => Training?.Details?.Purpose == RoundPurpose.Calibration;
 
     /// <summary>Parties without which the next round does not open.</summary>
     public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) =>
@@ -145,19 +144,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             LastRound);
     }
 
-    /// <summary>Prepares the next round for the connected nodes that do not know <see cref="RoundDetails"/>.</summary>
-    public void AdaptTo(Membership members, List<CoordinatorEffect> effects)
+    /// <summary>Skips an evaluation by too few of a fixed set: a party without validation data sends zeros, which hide nobody.</summary>
+    public void SkipExposingEvaluation()
     {
-        if (Training?.Details is null)
-        {
-            return;
-        }
-
-        _earlier.Observe(members, effects);
-
-        // In a fixed set, a party without validation data sends zeros, which hide nobody.
-        bool hidesTooFew = runParties.IsFixed && Training.LacksValidators;
-        if ((!_earlier.AllowDetails || hidesTooFew) && Training.IfSkipped is { } next)
+        if (runParties.IsFixed && Training is { LacksValidators: true, IfSkipped: { } next })
         {
             GoOnWith(next);
         }
@@ -169,11 +159,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var nodes = Training?.Details is { IsGradient: true } ? members.WithoutGradients : [];
 
         // The trainer of a node outside the fixed set does not matter.
-        nodes = [.. nodes.Where(node => !runParties.IsFixed || Question.Exactly.Contains(node.Node) || !EarlierNodes.KnowsDetails(node))];
+        nodes = [.. nodes.Where(node => !runParties.IsFixed || Question.Exactly.Contains(node.Node))];
         if (nodes.Count > 0 && !_fallsBack)
         {
-            string cause = EarlierNodes.KnowsDetails(nodes[0]) ? "has a custom trainer" : EarlierNodes.LacksDetails;
-            string reason = $"the run uses solver sgd instead of lbfgs, because {nodes[0].Name} {cause}";
+            string reason = $"the run uses solver sgd instead of lbfgs, because {nodes[0].Name} has a custom trainer";
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.SgdFallback(reason)));
         }
 
@@ -196,9 +185,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var selected = named.IsEmpty ? runParties.Select(Question, draw, effects).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
         var asked = runParties.NeedsRollCall ? runParties.RollCallOf(Question, parties) : Question;
-        return asked is TrainingQuestion training && _earlier.AllowDetails
-            ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
-            : _earlier.Adapt(asked, eligible, effects).Order(rules, LastRound, parties);
+        if (_fallsBack && asked is TrainingQuestion training)
+        {
+            asked = training.WithSgd(rules);
+        }
+
+        return asked.Order(rules, LastRound, parties);
     }
 
     /// <summary>Takes a round that ended into account and tells everybody.</summary>

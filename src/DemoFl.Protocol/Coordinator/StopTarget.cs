@@ -10,7 +10,8 @@ public readonly record struct Judgement(double Loss, double Accuracy)
     /// <summary>What the parties saw while they trained: the mean over the totals of their lanes, unknown when they judged nothing.</summary>
     public static Judgement OfParties(RoundTotals totals)
     {
-        ulong classified = EarlierNodes.ClassifiedIn(totals);
+        // Totals without that count have no correct answer if nobody has measured an accuracy.
+        ulong classified = totals.Classified ?? (totals.Correct > 0 ? totals.Evaluated : 0);
         double accuracy = Math.Clamp((totals.Correct + totals.AccuracyRemainder) / classified, 0, totals.AccuracyRemainder == 0 ? 1 : 100);
         return new Judgement(
             totals.Evaluated == 0 ? double.NaN : totals.LossSum / totals.Evaluated,

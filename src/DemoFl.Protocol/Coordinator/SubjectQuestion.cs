@@ -47,8 +47,6 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
         this with
         {
             Terms = Terms with { Contributors = count },
-            Release3Terms = Release3Terms is null ? null : Release3Terms with { Contributors = count },
-            Release6Terms = Release6Terms is null ? null : Release6Terms with { Contributors = count },
             TakesAllUntil = TakesAllUntil?.Next,
         };
 }

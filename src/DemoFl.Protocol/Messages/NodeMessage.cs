@@ -28,15 +28,15 @@ public abstract record NodeMessage
     /// <summary>A party sits this round out, and why.</summary>
     public sealed record Declined(Round Round, string Reason) : NodeMessage
     {
-        /// <summary>The cause. Only a node or program of an earlier release leaves it at its default.</summary>
-        public DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        /// <summary>The cause, for decisions.</summary>
+        public DeclineCause Cause { get; init; } = DeclineCause.Refused;
     }
 
     /// <summary>The start of an outage of a party's trainer or disk, with the reason for which it declines; with null, its end.</summary>
     public sealed record Availability(string? Outage) : NodeMessage
     {
         /// <inheritdoc cref="Declined.Cause"/>
-        public DeclineCause Cause { get; init; } = EarlierReasons.Read(Outage ?? "").Cause;
+        public DeclineCause Cause { get; init; } = DeclineCause.Refused;
     }
 
     /// <summary>A leader's B_j, within B_0.</summary>

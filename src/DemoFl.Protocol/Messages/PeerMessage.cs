@@ -10,16 +10,10 @@ public abstract record PeerMessage
     {
     }
 
-    /// <summary>The key works, and these suites its sender knows. With that every channel begins.</summary>
+    /// <summary>A channel's first message, which shows that the key works.</summary>
     public sealed record Confirm : PeerMessage
     {
-        /// <summary>Whether the sender knows <see cref="KeyOffer.Suite"/> alone, as nodes of the first release do.</summary>
-        public bool IsClassical { get; init; }
-
-        /// <summary>A holder's last word over a channel that both ends know better than: its offer, whole, to be answered anew.</summary>
-        public SignedOffer? Offer { get; init; }
-
-        /// <summary>A party's standing nonce, the same on all channels of its connection; null from a holder or an older node.</summary>
+        /// <summary>A party's standing nonce, the same on all channels of its connection; null from a holder.</summary>
         public Nonce? Nonce { get; init; }
     }
 

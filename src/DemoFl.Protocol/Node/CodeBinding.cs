@@ -8,13 +8,8 @@ namespace DemoFl.Protocol;
 /// <param name="Terms">The terms of the joined job's training code; null if it has none.</param>
 internal sealed record CodeBinding(Hash256? Terms)
 {
-    private const string PolicyKey = "signed-code";
     private const string OtherTerms = "the round is for other code, settings or data than the job that this node joined";
     private const string Unsigned = "the round does not sign the terms of the job's code, so the other sites may run other code";
-    private const string Remedy = "upgrade the server and all nodes";
-
-    /// <summary>Whether the owner accepts a request without the terms. Asked only of such a request.</summary>
-    public Func<bool> AcceptsUnsigned { get; init; } = () => false;
 
     /// <summary>The digest of all that decides a party's update besides its data and the rest of the request.</summary>
     /// <param name="code">The code's hash in hex.</param>
@@ -43,14 +38,6 @@ internal sealed record CodeBinding(Hash256? Terms)
         }
 
         // Without leaders the server sees every update anyway.
-        if (!round.Delivery.HasLeaders || AcceptsUnsigned())
-        {
-            return null;
-        }
-
-        return new PartyRefusal(
-            $"{Unsigned}; ask the organiser to {Remedy}, or put `{PolicyKey}: false` into the policy to accept that",
-            $"{Unsigned}; {Remedy}, or have its owner set `{PolicyKey}: false`"
-        );
+        return round.Delivery.HasLeaders ? new PartyRefusal(Unsigned, Unsigned) : null;
     }
 }

@@ -1,5 +1,3 @@
-using DemoFl.Diagnostics;
-
 namespace DemoFl.Protocol;
 
 /// <summary>
@@ -10,13 +8,13 @@ namespace DemoFl.Protocol;
 internal sealed class FixedParties
 {
     private const string AllowsDropouts = "the round lets parties drop out, but the run has fixed parties";
+    private const string Unstated = "the round does not state that its parties are fixed, so the other sites may not keep them";
     private const string OtherParties = "the round's parties differ from the run's fixed set, so two sums could reveal a party";
 
     private readonly NodeSettings _settings;
     private readonly JobSites? _sites;
     private Hash256? _fixed;
     private NodeInput.UpdatePrepared? _held;
-    private bool _hasWarnedOfUnsigned;
 
     public FixedParties(NodeSettings settings)
     {
@@ -42,6 +40,11 @@ internal sealed class FixedParties
             return new Decline(DeclineCause.Refused, OtherParties);
         }
 
+        if (!round.HasFixedParties && _settings is { HasFixedParties: true } or { Sites.AsksOwner: true })
+        {
+            return new Decline(DeclineCause.Refused, Unstated);
+        }
+
         // The sites are compared once they have settled.
         if (IsFixed(round) && round.IsOnlyRollCall)
         {
@@ -63,7 +66,6 @@ internal sealed class FixedParties
         var passed = IsFixed(round) && _fixed is null ? AfterRollCall(input, round, effects) : input;
         if (passed is NodeInput.UpdatePrepared prepared && prepared.Round == round.Round)
         {
-            WarnIfUnsigned(round, effects);
             _sites?.BeforeVector(round, IsFixed(round), effects);
         }
 
@@ -94,18 +96,6 @@ internal sealed class FixedParties
                 return _held;
             default:
                 return input;
-        }
-    }
-
-    private void WarnIfUnsigned(RoundOrder round, List<NodeEffect> effects)
-    {
-        if (_settings.Sites is { AsksOwner: true } && !round.HasFixedParties && !_hasWarnedOfUnsigned)
-        {
-            _hasWarnedOfUnsigned = true;
-            string text =
-                $"the requests of run {_settings.Run} do not state its fixed parties, so this node cannot tell whether the other sites "
-                + "keep them. Ask the organiser to upgrade the server and all nodes";
-            effects.Add(new NodeEffect.Warn(TrainingCodes.FixedPartiesUnsigned.Of($"{_settings.Run}", text)));
         }
     }
 }

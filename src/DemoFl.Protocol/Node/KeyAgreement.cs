@@ -10,7 +10,6 @@ internal sealed class KeyAgreement(LeaderSet leaders, Slot? ownSlot, Round first
 {
     private readonly HashSet<Slot> _answered = Kept(leaders, earlier, earlier?._answered);
     private readonly HashSet<Slot> _confirmed = Kept(leaders, earlier, earlier?._confirmed);
-    private readonly HashSet<Slot> _classical = Kept(leaders, earlier, earlier?._classical);
 
     public LeaderSet Leaders => leaders;
 
@@ -48,22 +47,17 @@ internal sealed class KeyAgreement(LeaderSet leaders, Slot? ownSlot, Round first
             case NodeInput.FromParty { Message: PeerMessage.Confirm } from when ownSlot is not null:
                 effects.Add(new NodeEffect.ToParty(from.Party, new PeerMessage.Confirm()));
                 break;
-            case NodeInput.FromHolder { Message: PeerMessage.Confirm m } from when _answered.Contains(from.Slot) && _confirmed.Add(from.Slot):
-                OnConfirmed(from.Slot, m.IsClassical, effects);
+            case NodeInput.FromHolder { Message: PeerMessage.Confirm } from when _answered.Contains(from.Slot) && _confirmed.Add(from.Slot):
+                OnConfirmed(effects);
                 break;
         }
     }
 
-    private void OnConfirmed(Slot slot, bool isClassical, List<NodeEffect> effects)
+    private void OnConfirmed(List<NodeEffect> effects)
     {
-        if (isClassical)
-        {
-            _classical.Add(slot);
-        }
-
         if (IsComplete)
         {
-            effects.Add(new NodeEffect.Report(new NodeEvent.KeysEstablished(leaders.Term) { Classical = [.. _classical.OrderBy(s => s.Index)] }));
+            effects.Add(new NodeEffect.Report(new NodeEvent.KeysEstablished(leaders.Term)));
             effects.Add(new NodeEffect.Tell(new NodeMessage.KeysEstablished(leaders.Term)));
         }
     }
@@ -87,8 +81,7 @@ internal sealed class KeyAgreement(LeaderSet leaders, Slot? ownSlot, Round first
         && offer.Run == leaders.Run && IsWithinReach(offer.FirstRound);
 
     /// <summary>A ratchet that starts in the future could not seal the next round; one that starts too long ago could not be stepped up to it.</summary>
-    private bool IsWithinReach(Round first) =>
-        EarlierNodes.SkipsRoundZero(first, firstRound) || (first <= firstRound && firstRound.Value - first.Value < LeaderTerm.MaxRounds);
+    private bool IsWithinReach(Round first) => first <= firstRound && firstRound.Value - first.Value < LeaderTerm.MaxRounds;
 
     private static HashSet<Slot> Kept(LeaderSet leaders, KeyAgreement? earlier, HashSet<Slot>? slots) =>
         slots is null ? [] : [.. leaders.Seats.Where(s => earlier!.Leaders.Seats.Contains(s) && slots.Contains(s.Slot)).Select(s => s.Slot)];

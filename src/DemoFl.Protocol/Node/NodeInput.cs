@@ -33,7 +33,7 @@ public abstract record NodeInput
     public sealed record UpdateFailed(Round Round, string Reason, bool Undelivered = false) : NodeInput
     {
         /// <inheritdoc cref="NodeMessage.Declined.Cause"/>
-        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        internal DeclineCause Cause { get; init; } = DeclineCause.Refused;
     }
 
     /// <summary>This node's sum, as a leader, could not be made or sent.</summary>

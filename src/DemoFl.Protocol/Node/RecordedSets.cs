@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>The digest of a run's fixed parties, from <see cref="NodeEffect.StoreParties"/>.</summary>
 /// <param name="Digest">The digest.</param>
-/// <param name="IsUncompared">Whether its job was not compared with others, such as a query. Release 6 marked none.</param>
+/// <param name="IsUncompared">Whether its job was not compared with others, such as a query.</param>
 internal sealed record StoredDigest(Hash256 Digest, bool IsUncompared);
 
 /// <summary>Selects the entries of an <see cref="ISiteRecord"/> with which a job is compared.</summary>
@@ -21,7 +21,7 @@ internal static class RecordedSets
     /// <summary>The server chooses run ids, so one id may have queries, invited sites and fixed parties. None hides another.</summary>
     private static List<SiteSet> OfRun(IEnumerable<SiteSet> run)
     {
-        // Before release 6, training logged only its preparation.
+        // A run that has logged only its preparation has no other set.
         if (run.All(entry => entry.Kind == SiteSetKind.Preparation))
         {
             return [.. run.Select(entry => new SiteSet(entry.Run, entry.Sites, SiteSetKind.Query, entry.KMin))];

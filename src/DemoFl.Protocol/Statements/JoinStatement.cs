@@ -10,8 +10,8 @@ public sealed record JoinStatement(uint ProtocolVersion, RunId Run, Hash256 Chal
     /// <summary>The signature domain.</summary>
     public const string Domain = "join";
 
-    /// <summary>The only protocol version so far. No constant: other assemblies would keep the one that they were compiled with.</summary>
-    public static uint CurrentVersion => 1;
+    /// <summary>The protocol's version. A node and a server must have the same.</summary>
+    public const uint CurrentVersion = 2;
 
     /// <summary>The canonical bytes.</summary>
     public byte[] Statement() => new CanonicalWriter(Domain).Int32((int)ProtocolVersion).UInt128(Run.Value).Hash(Challenge)

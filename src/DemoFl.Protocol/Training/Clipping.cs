@@ -3,11 +3,9 @@ namespace DemoFl.Protocol;
 /// <summary>How far a round's aggregate deviates from exact federated averaging.</summary>
 /// <param name="Values">The number of clipped values, over all parties.</param>
 /// <param name="Clip">The round's clip range.</param>
-/// <param name="Tensors">Clipped values by tensor, most first. With older nodes, only those values that every party clipped.</param>
+/// <param name="Tensors">Clipped values by tensor, most first.</param>
 /// <param name="MaxSamples">C_max, the cap on a party's weight.</param>
-/// <param name="ExcessExamples">
-/// Examples above the cap, which had no weight; null if there may be some that older nodes do not report.
-/// </param>
+/// <param name="ExcessExamples">Examples above the cap, which had no weight; null if they were not counted.</param>
 public sealed record Clipping(
     ulong Values,
     double Clip,

@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// random words until a round has counted k_min contributors. The task numbers its figures.
 /// </summary>
 /// <remarks>
-/// Earlier nodes ignore it, so only a <see cref="SubjectOrder"/>'s withheld figures are signed: they get noise, which would show if one
-/// party alone added it.
+/// Only a <see cref="SubjectOrder"/>'s withheld figures are signed: they get noise, which would show if one party alone added it.
 /// </remarks>
 public sealed record ContributorCount
 {
@@ -16,6 +15,6 @@ public sealed record ContributorCount
     /// <summary>The figures that no party sends exactly.</summary>
     public ValueList<int> Withheld { get; init; }
 
-    /// <summary>Whether parties also mark how they have measured. An earlier server would take those marks for examples.</summary>
+    /// <summary>Whether parties also mark how they have measured.</summary>
     public bool HasRemarks { get; init; }
 }

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>
-/// The part of a <see cref="RoundSpec"/> for exact averaging, evaluation and named metrics. It is signed with the rest. Nodes before
-/// version 0.3 cannot verify it, so it is left out while one of them is connected.
+/// The part of a <see cref="RoundSpec"/> for exact averaging, evaluation and named metrics. It is signed with the rest.
 /// </summary>
 /// <param name="Purpose">The content of the answer.</param>
 /// <param name="Index">The training round, from 1, not counting aborted rounds. In an evaluation, the last training round.</param>

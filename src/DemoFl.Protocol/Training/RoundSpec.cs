@@ -95,7 +95,7 @@ public sealed record RoundSpec(
     /// <inheritdoc/>
     public override Hash256 Content => ModelHash;
 
-    /// <summary>Limits, metrics and the trainers' schedule; null while a node before version 0.3 takes part.</summary>
+    /// <summary>Limits, metrics and the trainers' schedule. A node refuses a request without them.</summary>
     public RoundDetails? Details { get; init; }
 
     /// <summary>The content of a party's answer.</summary>
@@ -139,7 +139,6 @@ public sealed record RoundSpec(
             .Double(Training.Server.Beta2).Double(Training.Server.Tau).Int32((int)Training.Stage)
             .Int32(KMin).UInt64((ulong)UploadDeadline.Ticks).UInt64((ulong)CloseDeadline.Ticks).Nodes(Participants);
 
-        // Behind the participants, where both may be missing: earlier releases know neither.
         writer = Training.Table is { } table ? writer.Hash(table) : writer;
         writer = Encoding.IsRotated ? writer.Int32(1) : writer;
         return WithSwitches(Details?.AddTo(writer) ?? writer);

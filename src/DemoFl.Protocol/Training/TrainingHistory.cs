@@ -76,7 +76,7 @@ public sealed record TrainingHistory(bool IsExact)
     /// <summary>The examples of those metrics.</summary>
     public ulong RankedExamples { get; init; }
 
-    /// <summary>The history of a run that has stored none. A run with commits then began before version 0.3, and stays clipped.</summary>
+    /// <summary>The history of a run that has stored none. If it has commits, they were clipped, and it stays so.</summary>
     public static TrainingHistory Initial(CoordinatorRules rules, int committedRounds) =>
         new(committedRounds == 0 && rules.Options is { IsExact: true })
         {

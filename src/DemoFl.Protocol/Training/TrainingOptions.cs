@@ -55,9 +55,6 @@ public sealed record TrainingOptions(int Tensors)
     /// <summary>Whether the job asks for a comparison of its models, by early stopping or by naming the metric.</summary>
     public bool ComparesModels => Patience > 0 || BestBy is not null || IsBestByGiven;
 
-    /// <summary>Whether nodes that do not know <see cref="RoundDetails"/> would ignore a setting, and must be rejected.</summary>
-    public bool NeedsDetails => Config.Length > 0 || Metrics.Count > 0 || EvaluateEvery > 0;
-
     /// <summary>Adds the score by which <see cref="BestBy"/> ranks a model.</summary>
     public Judgement Scored(Judgement quality, ValueList<MetricSum> metrics = default) =>
         quality with

@@ -9,7 +9,7 @@ namespace DemoFl.Protocol;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage Stage) : Question
 {
-    /// <summary>The details for nodes that know them, or null.</summary>
+    /// <summary>The round's details; null if the rules have no <see cref="CoordinatorRules.Options"/>.</summary>
     public RoundDetails? Details { get; init; }
 
     /// <summary>For an evaluation round: the step to take if it cannot be completed.</summary>
@@ -60,21 +60,16 @@ public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage 
         }
 
         int kMin = Exactly.IsEmpty ? rules.KMin : parties.Length;
-        return new RoundSpec(rules.Run, round, Model, rules.Layout, encoding, plan, parties, kMin, rules.LatestUpload, rules.CloseDeadline);
-    }
-
-    /// <summary>
-    /// The round request with its <see cref="Details"/>; <see cref="Order"/> is the one that nodes of every version know.
-    /// </summary>
-    public RoundSpec DetailedOrder(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties)
-    {
-        var spec = (RoundSpec)Order(rules, round, parties);
-        return spec with
+        return new RoundSpec(rules.Run, round, Model, rules.Layout, encoding, plan, parties, kMin, rules.LatestUpload, rules.CloseDeadline)
         {
             Details = Details,
-            Encoding = IsWide ? spec.Encoding with { RingBits = StatisticsEncoding.RingBits } : spec.Encoding,
+            Encoding = IsWide ? encoding with { RingBits = StatisticsEncoding.RingBits } : encoding,
         };
     }
+
+    /// <summary>The round request, as a <see cref="RoundSpec"/>.</summary>
+    public RoundSpec DetailedOrder(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties) =>
+        (RoundSpec)Order(rules, round, parties);
 
     /// <summary>Asks for the update under the limits that a calibration or an overflow has yielded.</summary>
     public TrainingQuestion Rescaled(ValueList<int> limits) =>

@@ -199,6 +199,7 @@ internal sealed class LiveRun : IDisposable
         new(settings, Id, _clock)
         {
             Members = _listener.Members,
+            Versions = _listener.Current.Presence.Versions,
             Sites = job.Description.Sites,
             TakesSpares = job.Rules.Delivery.HasLeaders && !job.Definition.Declaration.SumsStaySecret,
             CapabilityCheck = new CapabilityCheck(job, Loop.Report)

@@ -301,7 +301,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     private JobWait WaitForRecovery(CoordinatorEvent.Refused fault)
     {
         string cause = fault.Cause == DeclineCause.Unrecorded ? JobWait.NodeDisk : JobWait.Trainer;
-        string reason = DroppedRow.Wording(fault.Reason);
+        string reason = fault.Reason;
         return new JobWait(NameOf(fault.Node), cause, reason) { IsFromRun = true };
     }
 

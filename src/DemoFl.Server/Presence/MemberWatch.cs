@@ -17,7 +17,7 @@ namespace DemoFl.Relay.Presence;
 /// <param name="contacts">The names of the sites that have asked to join the run.</param>
 internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence presence, IReadOnlyDictionary<NodeId, string> contacts)
 {
-    /// <summary>A job's wait for further members once it has enough. Nodes of earlier releases poll every 5 s at the slowest.</summary>
+    /// <summary>A job's wait for further members once it has enough. A node without a presence stream polls at least every 5 s.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>A resumed job's wait for its sites that are online. They may have to read a dataset, or start the job's code.</summary>

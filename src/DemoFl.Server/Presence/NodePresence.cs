@@ -21,6 +21,9 @@ internal sealed class NodePresence
     private readonly Dictionary<NodeId, ProjectStanding[]> _projects = [];
     private long _openings;
 
+    /// <inheritdoc cref="VersionCheck"/>
+    public VersionCheck Versions { get; } = new();
+
     /// <summary>Completes at the next change. Take it before reading.</summary>
     public Task Change => _change.Next;
 

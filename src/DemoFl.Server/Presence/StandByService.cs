@@ -44,7 +44,7 @@ internal sealed class StandByService(
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, lifetime.ApplicationStopping);
         var session = await AdmitAsync(requests, responses, context);
-        await using var kept = new KeptStream<ServerFrame>(session.TakesKeepAlives ? keepAlives : null, responses, _ => { }, ended.Token);
+        await using var kept = new KeptStream<ServerFrame>(keepAlives, responses, _ => { }, ended.Token);
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, ended.Token));
         var writing = Answer.SendingAsync(context, () => WriteAsync(session, kept, ended.Token));
         try
@@ -73,6 +73,7 @@ internal sealed class StandByService(
         var handshake = new JoinHandshake(settings, run: default, clock)
         {
             Members = members,
+            Versions = current.Presence.Versions,
             Keep = current.Admission,
             Refuses = (node, reason) => current.Attendance?.Refused(node.Credentials.Name, reason),
         };
@@ -99,7 +100,7 @@ internal sealed class StandByService(
             );
             origin.Admit(session);
             var self = new V1.Credentials { Name = settings.Name, PublicKey = Field.Of(settings.Key.PublicKey) };
-            var accepted = new JoinAccepted { Server = self, KeepAlive = session.TakesKeepAlives };
+            var accepted = new JoinAccepted { Server = self };
             await responses.WriteInTimeAsync(new ServerFrame { Accepted = accepted }, context.CancellationToken);
             return session;
         }
@@ -165,7 +166,7 @@ internal sealed class StandByService(
                 await responses.WriteInTimeAsync(news, cancellation);
             }
 
-            foreach (var run in session.Has(Protocol.Capabilities.HearsOfExposure) ? current.Presence.TakeExposures(session.Node) : [])
+            foreach (var run in current.Presence.TakeExposures(session.Node))
             {
                 await responses.WriteInTimeAsync(new ServerFrame { PartyExposed = new PartyExposed { Run = Field.Of(run) } }, cancellation);
             }

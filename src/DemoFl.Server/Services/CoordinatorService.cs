@@ -43,8 +43,6 @@ internal sealed class CoordinatorService(
         var session = await AdmitAsync(requests, responses, context);
         var welcome = new ServerFrame { Accepted = loop.Welcome(session) };
         welcome.Accepted.Preview = session.Previews;
-        welcome.Accepted.StandBy = session.Has(Capabilities.Datasets);
-        welcome.Accepted.RosterStanding = true;
 
         // Where nothing is trained, a node has nothing to read first, and stays.
         if (session.Previews || (session.OnlyLooks && loop.Definition.HasWeights))
@@ -57,7 +55,7 @@ internal sealed class CoordinatorService(
         Log.NodeJoined(logger, session.Credentials.Name, session.Node);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         await using var kept = new KeptStream<ServerFrame>(
-            session.TakesKeepAlives ? keepAlives : null, responses, frame => traffic.Count(Traffic.ControlDown, frame), ended.Token);
+            keepAlives, responses, frame => traffic.Count(Traffic.ControlDown, frame), ended.Token);
 
         // Before any broadcast can reach the session.
         session.Send(welcome);
@@ -181,7 +179,7 @@ internal sealed class CoordinatorService(
             traffic.Count(Traffic.ControlUp, requests.Current);
             session.Heard();
             var frame = requests.Current;
-            if (session.TakesKeepAlives && frame.IsKeepAlive())
+            if (frame.IsKeepAlive())
             {
                 continue;
             }

@@ -23,7 +23,7 @@ internal sealed class DuplicateKeyCheck(SessionTable sessions, TimeProvider cloc
         if (
             session.OnlyLooks
             || session.Previews
-            || sessions.Find(session.Node) is not { TakesKeepAlives: true } earlier
+            || sessions.Find(session.Node) is not { } earlier
             || earlier.Incarnation == session.Incarnation
         )
         {
@@ -35,11 +35,7 @@ internal sealed class DuplicateKeyCheck(SessionTable sessions, TimeProvider cloc
         await WaitAsync(() => !sessions.Has(earlier) || earlier.Signs > signs, KeepAlives.LongestSilence + InFlight, cancellation);
         if (sessions.Has(earlier) && earlier.Signs > signs)
         {
-            if (earlier.HearsOfCopies)
-            {
-                earlier.Send(new ServerFrame { KeyShown = new KeyShown { From = session.From.Address } });
-            }
-
+            earlier.Send(new ServerFrame { KeyShown = new KeyShown { From = session.From.Address } });
             throw JoinHandshake.Refused(
                 StatusCode.FailedPrecondition,
                 "KEY_IN_USE",

@@ -21,7 +21,7 @@ internal sealed class HeartbeatPump(CoordinatorLoop loop, TrafficMeter traffic, 
         await context.WriteResponseHeadersAsync([]);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         await using var kept = new KeptStream<Beat>(
-            session.TakesKeepAlives ? keepAlives : null, beats, beat => traffic.Count(Traffic.ControlDown, beat), ended.Token);
+            keepAlives, beats, beat => traffic.Count(Traffic.ControlDown, beat), ended.Token);
         var reading = ReadAsync(session, heart, timer, answers, ended.Token);
         var writing = Answer.SendingAsync(context, () => WriteAsync(heart, timer, kept, ended.Token));
         try

@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
 using DemoFl.Protocol;
 using DemoFl.Relay.Access;
+using DemoFl.Relay.Presence;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
@@ -27,6 +28,9 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
 
     /// <summary>Applies removals and takes newer rosters; null leaves all to the settings' trust policy.</summary>
     public ServerMembers? Members { get; init; }
+
+    /// <inheritdoc cref="VersionCheck"/>
+    public VersionCheck Versions { get; init; } = new();
 
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
@@ -61,6 +65,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
         try
         {
             var request = Expect(await requests.MoveNext(deadline.Token), requests, f => f.Join, "a join request");
+            Versions.Require(request);
             var session = Claimed(request);
             byte[] challenge = RandomNumberGenerator.GetBytes(Hash256.Size);
             var asked = new JoinChallenge { Challenge = ByteString.CopyFrom(challenge), Run = Field.Of(run) };
@@ -86,6 +91,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             }
 
             Judge(session, request.Token);
+            Versions.Remove(session.Credentials.Name);
             Members?.Expiries.NoteCertificate(session.Credentials.Name, session.Credentials.Certificate.Span);
             if (ServerMembers.NewsFor(session, settings.Rosters) is { } news)
             {
@@ -141,13 +147,6 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
 
     private static Session Claimed(JoinRequest request)
     {
-        if (request.ProtocolVersion != JoinStatement.CurrentVersion)
-        {
-            throw Refused(
-                StatusCode.FailedPrecondition, "VERSION_UNSUPPORTED",
-                $"the node speaks protocol version {request.ProtocolVersion}, the server {JoinStatement.CurrentVersion}; run the same release on both");
-        }
-
         var credentials = Records.FromWire(request.Credentials);
         return NodeName.IsValid(credentials.Name)
             ? new Session(

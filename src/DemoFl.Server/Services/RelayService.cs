@@ -34,14 +34,14 @@ internal sealed class RelayService(SessionTable sessions, TrafficMeter traffic, 
         await context.WriteResponseHeadersAsync([]);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
         await using var kept = new KeptStream<Envelope>(
-            session.TakesKeepAlives ? keepAlives : null, responses, envelope => traffic.Count(Traffic.RelayDown, envelope), ended.Token);
+            keepAlives, responses, envelope => traffic.Count(Traffic.RelayDown, envelope), ended.Token);
         var delivery = Answer.SendingAsync(context, () => DeliverAsync(mailbox, kept, ended.Token));
         try
         {
             while (await requests.MoveNext(ended.Token))
             {
                 traffic.Count(Traffic.RelayUp, requests.Current);
-                if (!session.TakesKeepAlives || !requests.Current.IsKeepAlive())
+                if (!requests.Current.IsKeepAlive())
                 {
                     Forward(session, requests.Current, mailbox);
                 }

@@ -41,7 +41,7 @@ internal sealed class StatusWarnings(
         {
             yield return ServerCodes.RosterNotFollowed.Of(
                 $"removals do not reach nodes that follow no signed roster ({Participation.Listed(names)}); "
-                    + "upgrade them and give them the signed --roster, or copy each version over their file."
+                    + "give them the signed --roster, or copy each version over their file."
             );
         }
     }

@@ -8,7 +8,7 @@ namespace DemoFl.Wire;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Agreements
 {
-    /// <summary>Room for a strategy's weights with the 64 KiB that release 8 stored beside them, or for the groups, of 31 institutions.</summary>
+    /// <summary>Room for a strategy's weights with 64 KiB beside them, or for the groups, of 31 institutions.</summary>
     private const int MaxBesideBytes = 128 * 1024;
 
     /// <summary>A place in the log.</summary>

@@ -11,9 +11,6 @@ internal static class JoinCapabilities
         .Where(capability => capability != Capabilities.None)
         .ToDictionary(capability => capability, FieldOf);
 
-    /// <summary>Every capability that this release knows.</summary>
-    public static Capabilities All { get; } = Fields.Keys.Aggregate((set, capability) => set | capability);
-
     public static Capabilities FromWire(JoinRequest request)
     {
         var declared = Capabilities.None;

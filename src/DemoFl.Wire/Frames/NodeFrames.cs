@@ -91,7 +91,7 @@ public static class NodeFrames
     private static NodeMessage.Declined FromWire(V1.Declined declined)
     {
         string reason = Field.Text(declined.Reason, "declined.reason");
-        return new NodeMessage.Declined(new Round(declined.Round), reason) { Cause = CauseOf(declined.Cause, reason) };
+        return new NodeMessage.Declined(new Round(declined.Round), reason) { Cause = CauseOf(declined.Cause) };
     }
 
     private static NodeMessage.Availability FromWire(V1.Availability availability)
@@ -102,12 +102,11 @@ public static class NodeFrames
         }
 
         string reason = Field.Text(availability.Outage, "availability.outage");
-        return new NodeMessage.Availability(reason) { Cause = CauseOf(availability.Cause, reason) };
+        return new NodeMessage.Availability(reason) { Cause = CauseOf(availability.Cause) };
     }
 
-    /// <summary>An earlier node states no cause. A later one may state an unknown one, and words its reason for earlier servers.</summary>
-    private static DeclineCause CauseOf(V1.DropCause stated, string reason) =>
-        Enum.IsDefined((DeclineCause)stated) ? (DeclineCause)stated : EarlierReasons.Read(reason).Cause;
+    private static DeclineCause CauseOf(V1.DropCause stated) =>
+        Enum.IsDefined((DeclineCause)stated) ? (DeclineCause)stated : throw new WireFormatException($"The cause {stated} is not known.");
 
     private static string Shortened(string reason) => reason.Length <= WireLimits.MaxText ? reason : reason[..WireLimits.MaxText];
 }

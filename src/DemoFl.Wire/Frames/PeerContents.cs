@@ -16,11 +16,7 @@ public static class PeerContents
     {
         PeerMessage.Confirm m => new Content
         {
-            Confirm = new V1.Confirm
-            {
-                Hybrid = !m.IsClassical, Offer = m.Offer is { } offer ? Records.ToWire(offer) : null,
-                Nonce = m.Nonce is { } nonce ? Field.Of(nonce.Value) : ByteString.Empty,
-            },
+            Confirm = new V1.Confirm { Nonce = m.Nonce is { } nonce ? Field.Of(nonce.Value) : ByteString.Empty },
         },
         PeerMessage.Announcement m => new Content
         {
@@ -43,7 +39,6 @@ public static class PeerContents
     {
         (Content.ContentOneofCase.Confirm, SealedKind.Confirm) => new PeerMessage.Confirm
         {
-            IsClassical = !content.Confirm.Hybrid, Offer = content.Confirm.Offer is { } offer ? Records.FromWire(offer) : null,
             Nonce = content.Confirm.Nonce.IsEmpty ? null : new Nonce(Field.Hash(content.Confirm.Nonce, "confirm.nonce")),
         },
         (Content.ContentOneofCase.Announcement, SealedKind.Announcement) => new PeerMessage.Announcement(

@@ -45,7 +45,6 @@ public static class Records
         Run = Field.Of(value.Offer.Run), Term = value.Offer.Term.Value, Slot = (uint)value.Offer.Slot.Index, Holder = Field.Of(value.Offer.Holder),
         Incarnation = Field.Of(value.Offer.Incarnation), FirstRound = value.Offer.FirstRound.Value, PublicKey = Field.Of(value.Offer.PublicKey),
         Signer = ToWire(value.Signer), Signature = Field.Of(value.Signature), EncapsulationKey = Field.Of(value.Offer.EncapsulationKey),
-        HybridSignature = Field.Of(value.HybridSignature),
     };
 
     /// <summary>A key offer.</summary>
@@ -54,8 +53,7 @@ public static class Records
             Field.Node(value.Holder, "key_offer.holder"), Field.Incarnation(value.Incarnation, "key_offer.incarnation"), Field.Round(value.FirstRound, "key_offer.first_round"),
             Field.Bytes(value.PublicKey, "key_offer.public_key"))
         { EncapsulationKey = Field.Bytes(value.EncapsulationKey, "key_offer.encapsulation_key") },
-        FromWire(value.Signer), Field.Bytes(value.Signature, "key_offer.signature"))
-    { HybridSignature = Field.Bytes(value.HybridSignature, "key_offer.hybrid_signature") };
+        FromWire(value.Signer), Field.Bytes(value.Signature, "key_offer.signature"));
 
     /// <summary>A key answer.</summary>
     public static V1.KeyAnswer ToWire(SignedAnswer value) => new()

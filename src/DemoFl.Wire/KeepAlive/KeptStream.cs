@@ -12,25 +12,25 @@ namespace DemoFl.Wire;
 public sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDisposable, IAsyncDisposable
     where T : class, IMessage<T>, new()
 {
-    private readonly KeepAlives? _keeper;
+    private readonly KeepAlives _keeper;
     private readonly IAsyncStreamWriter<T> _stream;
     private readonly Action<T> _said;
     private readonly CancellationToken _ended;
     private readonly SemaphoreSlim _turn = new(1);
     private long _lastWrite;
 
-    /// <param name="keeper">Schedules keep-alives; null if the peer does not accept them.</param>
+    /// <param name="keeper">Schedules keep-alives.</param>
     /// <param name="stream">The underlying stream.</param>
     /// <param name="said">Called for each keep-alive sent.</param>
     /// <param name="ended">Cancelled with the call.</param>
-    public KeptStream(KeepAlives? keeper, IAsyncStreamWriter<T> stream, Action<T> said, CancellationToken ended)
+    public KeptStream(KeepAlives keeper, IAsyncStreamWriter<T> stream, Action<T> said, CancellationToken ended)
     {
         _keeper = keeper;
         _stream = stream;
         _said = said;
         _ended = ended;
-        _lastWrite = keeper?.Clock.GetTimestamp() ?? 0;
-        keeper?.Add(this);
+        _lastWrite = keeper.Clock.GetTimestamp();
+        keeper.Add(this);
     }
 
     /// <inheritdoc/>
@@ -55,7 +55,7 @@ public sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDi
     }
 
     /// <summary>Stops sending keep-alives.</summary>
-    public void Dispose() => _keeper?.Remove(this);
+    public void Dispose() => _keeper.Remove(this);
 
     /// <summary>Stops keep-alives and waits for any write in progress, which must finish before a server call ends.</summary>
     public async ValueTask DisposeAsync()
@@ -66,7 +66,7 @@ public sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDi
 
     void IKeepAliveStream.SendKeepAlive(TimeSpan fresh)
     {
-        if (_keeper!.Clock.GetElapsedTime(Interlocked.Read(ref _lastWrite)) >= fresh && _turn.Wait(0))
+        if (_keeper.Clock.GetElapsedTime(Interlocked.Read(ref _lastWrite)) >= fresh && _turn.Wait(0))
         {
             _ = SendKeepAliveAsync();
         }
@@ -93,7 +93,7 @@ public sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDi
 
     private void EndTurn()
     {
-        Interlocked.Exchange(ref _lastWrite, _keeper?.Clock.GetTimestamp() ?? 0);
+        Interlocked.Exchange(ref _lastWrite, _keeper.Clock.GetTimestamp());
         _turn.Release();
     }
 }

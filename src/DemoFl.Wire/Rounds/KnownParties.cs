@@ -13,12 +13,12 @@ namespace DemoFl.Wire;
 public static class KnownParties
 {
     /// <summary>A round-opening frame with the full list, for nodes without the previous one.</summary>
-    /// <param name="opened">The frame in release 1 format.</param>
+    /// <param name="opened">The frame that lists its participants.</param>
     /// <param name="parties">The round's parties, sorted by id.</param>
     public static Frame Told(Frame opened, ImmutableArray<NodeId> parties) => Told(opened, new V1.PartyChanges { Come = Packed(parties) });
 
     /// <summary>The frame with a delta against the previous round on the same stream; null if that saves little.</summary>
-    /// <param name="opened">The frame in release 1 format.</param>
+    /// <param name="opened">The frame that lists its participants.</param>
     /// <param name="parties">The round's parties, sorted by id.</param>
     /// <param name="before">The previous round's parties, sorted by id.</param>
     public static Frame? Told(Frame opened, ImmutableArray<NodeId> parties, ImmutableArray<NodeId> before)
@@ -68,7 +68,7 @@ public static class KnownParties
     }
 
     /// <summary>The frame for nodes that fetch the list separately.</summary>
-    /// <param name="opened">The frame in release 1 format.</param>
+    /// <param name="opened">The frame that lists its participants.</param>
     public static Frame ToFetch(Frame opened) => Told(opened, new V1.PartyChanges { ToFetch = true });
 
     /// <summary>Restores a round request's full party list.</summary>

@@ -128,7 +128,7 @@ public static class SubjectOrders
         closing.Order = order is SubjectOrder other ? ToWire(other, default) : null;
     }
 
-    /// <summary>Reads the round request from a closing record; null if an older release stored none.</summary>
+    /// <summary>Reads the round request from a closing record; null if it has none.</summary>
     /// <exception cref="WireFormatException">A field is out of its bounds.</exception>
     public static RoundOrder? In(V1.RoundClosing closing)
     {

@@ -141,11 +141,10 @@ public sealed class ErrorServerTests : FolderTests
             (await server.EventAsync("listening")).Text("address"), "alice");
     }
 
-    /// <summary>The server speaks first of versions: a node of another release, older or newer, hears both numbers in its own words' place.</summary>
     [Theory]
-    [InlineData(0u)]
-    [InlineData(2u)]
-    public async Task Node_OfAnotherProtocolVersion_IsToldBothVersions(uint version)
+    [InlineData(1u, "Upgrade the node to the server's release, DemoFl {version}.")]
+    [InlineData(3u, "Ask the server's operator to upgrade it from DemoFl {version} to the node's release.")]
+    public async Task Node_OfAnotherProtocolVersion_IsToldWhoMustUpgrade(uint version, string remedy)
     {
         using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Small.Job("data=" + Bad.Grey)]);
         using var channel = GrpcChannel.ForAddress((await server.EventAsync("listening")).Text("address"));
@@ -155,9 +154,9 @@ public sealed class ErrorServerTests : FolderTests
 
         // What a node makes of a refusal is its detail and this exit code.
         ErrorTable.AssertSays(
-            "Not admitted: the node speaks protocol version {n}, the server {n}; run the same release on both.", ExitCode.Refused, refusal.Status.Detail);
+            "Not admitted: the node speaks protocol version {n}, and the server {n}. " + remedy, ExitCode.Refused, refusal.Status.Detail);
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
-        Assert.Contains($"version {version}, the server 1;", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains($"version {version}, and the server 2.", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
     private async Task SaysAsync(string row, string address, string name, params string[] more)

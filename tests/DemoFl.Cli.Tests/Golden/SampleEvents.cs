@@ -68,9 +68,6 @@ internal static class SampleEvents
             new CoordinatorEvent.TenureOver(Term, Slot, Bob),
             new CoordinatorEvent.Held(6),
             new CoordinatorEvent.TurnedAway(Ada, "ada", Reason),
-            new CoordinatorEvent.ClassicalKeys(Ada, "ada"),
-            new CoordinatorEvent.LegacyNodes(new ValueList<string>(["a", "b"])),
-            new CoordinatorEvent.LegacyNodes(new ValueList<string>(["a", "b", "c", "d", "e", "f", "g"])),
         ];
 
     public static RoundReport[] OfRounds =>
@@ -108,7 +105,6 @@ internal static class SampleEvents
         [
             new NodeEvent.SlotTaken(Term, Slot),
             new NodeEvent.KeysEstablished(Term),
-            new NodeEvent.KeysEstablished(Term) { Classical = [Slot] },
             new NodeEvent.RoundJoined(new(0)),
             new NodeEvent.RoundJoined(Round),
             new NodeEvent.Declined(Round, Reason),

@@ -120,22 +120,6 @@ public sealed class KeptColumnTests
     }
 
     [Fact]
-    public void Job_OfAProjectThatStoresData_NeedsTheCapability()
-    {
-        using var folder = TemporaryFolder.InMemory();
-        string[] usual = ["name=trial", "purpose=A trial", "sites=east,north,south", "ends=2999-12-31"];
-
-        Assert.Equal([false, true], [Needs("max-workspace=0"), Needs("max-workspace=1G")]);
-
-        bool Needs(string key)
-        {
-            folder.Write("terms.json", ProjectFile.Read(path: null, [.. usual, key], "ada", new DateOnly(2030, 1, 1)).Text);
-            var job = JobFactory.Make(JobFile.Read(null, ["task=project", "sites=east,north,south", $"project={folder["terms.json"]}"]));
-            return NodeRequirement.AllOf(job).Any(needed => needed.Needs == Capabilities.Workspaces);
-        }
-    }
-
-    [Fact]
     public void Mount_InARuntimeThatDeclaresNoSupport_IsRefused()
     {
         var refusal = Assert.Throws<CodeException>(() => CodeWorkspace.Mount("files", new RemoteRuntime(), []));

@@ -424,20 +424,6 @@ public sealed class ProjectServiceTests
         Assert.Contains("not in the roster", $"{project["standing"]![2]!["reason"]}", StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Job_InAProject_RequiresTheCapabilityThatEarlierNodesLack()
-    {
-        await using var service = await ProjectService.StartAsync(sites: 0);
-        await service.ProposeAsync("sites=east,north,south");
-        string terms = Directory.GetFiles(service.Folder["server"], "project.json", SearchOption.AllDirectories).Single();
-        string[] keys = [.. Doses, $"schema={service.Folder["schema.json"]}", "sites=east,north,south"];
-
-        Assert.Equal([false, true], [NeedsProjects(keys), NeedsProjects([.. keys, $"project={terms}"])]);
-
-        static bool NeedsProjects(string[] keys) =>
-            NodeRequirement.AllOf(JobFactory.Make(JobFile.Read(null, keys))).Any(needed => needed.Needs == Capabilities.Projects);
-    }
-
     private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)
     {
         var result = service.ResultAsync(job);

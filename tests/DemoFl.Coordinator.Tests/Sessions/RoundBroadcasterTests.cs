@@ -11,16 +11,14 @@ public sealed class RoundBroadcasterTests
     public void Tell_ANodeThatHeardTheLastRoundAndKnowsChanges_HearsOnlyThose()
     {
         var news = new RoundBroadcaster();
-        Session faithful = New(1, hearsChanges: true),
-            older = New(2, hearsChanges: false),
-            late = New(3, hearsChanges: true);
+        Session faithful = New(1),
+            late = New(3);
 
-        news.Tell([faithful, older], Opened(), new Round(1), Parties);
-        news.Tell([faithful, older, late], Opened(), new Round(1), Parties);
-        news.Tell([faithful, older, late], Opened(), new Round(1), Parties);
+        news.Tell([faithful], Opened(), new Round(1), Parties);
+        news.Tell([faithful, late], Opened(), new Round(1), Parties);
+        news.Tell([faithful, late], Opened(), new Round(1), Parties);
 
         Assert.Equal([4, 0, 0], Listed(faithful));
-        Assert.Equal([4, 4, 4], Listed(older));
         Assert.Equal([4, 0], Listed(late));
     }
 
@@ -29,8 +27,8 @@ public sealed class RoundBroadcasterTests
     public void Tell_ANodeThatMissedARound_HearsEverything()
     {
         var news = new RoundBroadcaster();
-        Session session = New(1, hearsChanges: true),
-            other = New(2, hearsChanges: true);
+        Session session = New(1),
+            other = New(2);
 
         news.Tell([session], Opened(), new Round(1), Parties);
         news.Tell([other], Opened(), new Round(1), Parties);
@@ -45,7 +43,7 @@ public sealed class RoundBroadcasterTests
     public void Tell_ANodeThatFetchesSoManyParties_IsToldToAtFirstAndHearsChangesThen(uint from, bool fetches)
     {
         var news = new RoundBroadcaster();
-        var session = New(1, hearsChanges: true, from);
+        var session = New(1, from);
 
         news.Tell([session], Opened(), new Round(1), Parties);
         news.Tell([session], Opened(), new Round(2), Parties);
@@ -72,10 +70,9 @@ public sealed class RoundBroadcasterTests
 
     private static ServerFrame Opened() => new() { RoundOpened = new V1.RoundSpec { Participants = { Parties.Select(p => Field.Of(p)) } } };
 
-    private static Session New(int node, bool hearsChanges, uint? fetchesFrom = null) =>
+    private static Session New(int node, uint? fetchesFrom = null) =>
         new(Some.Node(node), new Credentials($"node-{node}", new byte[91], default), new Incarnation(1), canLead: true)
         {
-            HearsChanges = hearsChanges,
             FetchesPartiesFrom = fetchesFrom,
         };
 

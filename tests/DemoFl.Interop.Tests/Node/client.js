@@ -22,7 +22,7 @@ const ask = (client, method, metadata = new grpc.Metadata()) => promisify(client
 async function refusal(coordinator) {
   const call = coordinator.Attend(patient());
   const ended = new Promise((resolve) => { call.on('error', resolve); });
-  call.write({ join: { protocol_version: 1, incarnation: Buffer.alloc(16), credentials: { name: 'mallory', public_key: Buffer.alloc(91) } } });
+  call.write({ join: { protocol_version: 2, incarnation: Buffer.alloc(16), credentials: { name: 'mallory', public_key: Buffer.alloc(91) } } });
   const [answer] = await once(call, 'data');
   assert(answer.challenge);
   call.write({ proof: { signature: Buffer.alloc(64) } });

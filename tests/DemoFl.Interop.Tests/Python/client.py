@@ -39,7 +39,7 @@ def method(channel, path, kind="unary_unary"):
 def refusal(channel):
     """Joins with a proof that is none."""
     frame, said = message("demofl.v1.NodeFrame"), queue.SimpleQueue()
-    said.put(frame(join={"protocol_version": 1, "incarnation": bytes(16), "credentials": {"name": "mallory", "public_key": bytes(91)}}))
+    said.put(frame(join={"protocol_version": 2, "incarnation": bytes(16), "credentials": {"name": "mallory", "public_key": bytes(91)}}))
     answers = method(channel, "/demofl.v1.Coordinator/Attend", "stream_stream")(iter(said.get, None))
     assert next(answers).HasField("challenge")
     said.put(frame(proof={"signature": bytes(64)}))

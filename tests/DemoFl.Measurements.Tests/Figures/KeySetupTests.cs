@@ -18,14 +18,6 @@ public class KeySetupTests
     }
 
     [Fact]
-    public void Measure_WithMlKem_TakesTheKeyAndTheCiphertextsMoreBytes()
-    {
-        using var run = new KeySetupRun(nodes: 4, leaders: 2);
-
-        Assert.InRange(run.Measure(hybrid: true).NodeBytes - run.Measure(hybrid: false).NodeBytes, 2 * (1184 + 1088), 2 * (1184 + 1088 + 100));
-    }
-
-    [Fact]
     public void Answer_OfferThatTheRosterDoesNotKnow_IsRefused()
     {
         using var known = new SetupNode("known");

@@ -71,6 +71,8 @@ public sealed class AnnouncedJobTests
         var spec = new RoundSpec(
             default, new Protocol.Round(1), default, Layout.Masked, new EncodingRules(32, 0.5, 100, 20, 0.25, 1), new TrainingPlan("external", 15, 1, 1, 0.1, 0, 0, 1), [], 3,
             TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        Assert.Equal("the round lacks the details of its purpose and its limits", AnnouncedJob.Objection(job, spec));
+        spec = spec with { Details = new RoundDetails(RoundPurpose.Update, Index: 1, Rounds: 1, Tensors: 1) };
 
         Assert.Null(AnnouncedJob.Objection(job, spec));
         Assert.Equal(
@@ -108,6 +110,8 @@ public sealed class AnnouncedJobTests
         var training = new TrainingPlan("external", 15, 1, 1, 0.1, 0, 0, 1) { Table = job.Table!.Hash };
         var spec = new RoundSpec(
             default, new Protocol.Round(1), default, Layout.Masked, new EncodingRules(32, 0.5, 100, 20, 0.25, 1), training, [], 3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        Assert.Equal("the round lacks the details of its purpose and its limits", AnnouncedJob.Objection(job, spec));
+        spec = spec with { Details = new RoundDetails(RoundPurpose.Update, Index: 1, Rounds: 1, Tensors: 1) };
 
         Assert.Null(AnnouncedJob.Objection(job, spec));
         Assert.Contains("columns differ", AnnouncedJob.Objection(job, spec with { Training = training with { Table = Hash256.Of([1]) } }), StringComparison.Ordinal);

@@ -15,7 +15,7 @@ public sealed class CourierTests
     [Fact]
     public async Task SendAsync_MoreThanTheQueueHolds_ArriveInOrderAndNeverWaitForAnEndedLink()
     {
-        await using var server = await ScriptedServer.StartAsync(takesKeepAlives: false);
+        await using var server = await ScriptedServer.StartAsync();
         using var connection = new ServerConnection(server.Address, tlsAuthority: null);
         using var ended = new CancellationTokenSource();
         var session = new CallOptions(cancellationToken: ended.Token);

@@ -25,7 +25,7 @@ public sealed class KeepAliveTests : IDisposable
     [Fact]
     public async Task Node_WithNothingToSay_SpeaksUpOnEveryStreamAndRecordsIt()
     {
-        await using var server = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var server = await ScriptedServer.StartAsync();
         using var folder = OwnerFolder.Take(_place.Keys, Alice);
         using (var record = OwnerRecord.Open(folder, Alice, _clock))
         {
@@ -44,23 +44,10 @@ public sealed class KeepAliveTests : IDisposable
         Assert.Equal(["start", "join", "joined", "finished"], lines.Select(l => l.Event).Where(e => e != "sent"));
     }
 
-    /// <summary>Release 1 rejects an empty frame and ends the session.</summary>
-    [Fact]
-    public async Task Node_WithNothingToSayToAServerOfAnEarlierRelease_SaysNothing()
-    {
-        await using var server = await ScriptedServer.StartAsync(takesKeepAlives: false);
-        await using var alice = Join(server);
-        await AnsweredAsync(server, 1);
-        Pass(10 * KeepAlives.LongestSilence);
-        await FlushStreamsAsync(server);
-        Assert.DoesNotContain(server.Heard.All, m => m.CalculateSize() == 0);
-        await FinishAsync(server, alice);
-    }
-
     [Fact]
     public async Task Server_ThatSaysNothingButThatItIsThere_ChangesNothing()
     {
-        await using var server = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var server = await ScriptedServer.StartAsync();
         await using var alice = Join(server);
         for (int i = 0; i < 3; i++)
         {

@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace DemoFl.Node.Tests.Connections;
 
 /// <summary>A fake server that admits any node, records its messages and sends scripted ones.</summary>
-internal sealed class ScriptedServer(bool takesKeepAlives) : IAsyncDisposable
+internal sealed class ScriptedServer : IAsyncDisposable
 {
     private readonly IdentityKey _key = IdentityKey.Create();
     private WebApplication _web = null!;
@@ -34,10 +34,9 @@ internal sealed class ScriptedServer(bool takesKeepAlives) : IAsyncDisposable
     public V1.RunHead Head(ulong term, ulong round) =>
         RunHeads.ToWire(new Protocol.RunHead(Some.Run, new Term(term), new Round(round)), _key.Sign);
 
-    /// <param name="takesKeepAlives">False to emulate a release 1 server.</param>
-    public static async Task<ScriptedServer> StartAsync(bool takesKeepAlives)
+    public static async Task<ScriptedServer> StartAsync()
     {
-        var server = new ScriptedServer(takesKeepAlives);
+        var server = new ScriptedServer();
         server._web = await LocalWeb.StartAsync(
             web =>
             {
@@ -114,7 +113,6 @@ internal sealed class ScriptedServer(bool takesKeepAlives) : IAsyncDisposable
                 KMin = 3,
                 Tensors = { Rules.Model.Layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             },
-            KeepAlive = takesKeepAlives,
         };
 
     private sealed class CoordinatorScript(ScriptedServer server) : V1.Coordinator.CoordinatorBase

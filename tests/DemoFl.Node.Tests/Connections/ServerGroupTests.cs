@@ -30,9 +30,9 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_OneOfSeveralCoordinates_JoinsThatAndAsksNobodyElse()
     {
-        await using var stranger = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var bystander = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var stranger = await ScriptedServer.StartAsync();
+        await using var bystander = await ScriptedServer.StartAsync();
+        await using var coordinator = await ScriptedServer.StartAsync();
         bool wasAsked = false;
         stranger.Asked = _ => Task.FromResult(wasAsked = true);
         bystander.Asked = _ => throw Refusal(stranger.Address.ToString());
@@ -49,9 +49,9 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_CoordinatorsDie_TakesTheirSignedRunHeadToTheNext()
     {
-        await using var first = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var second = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var third = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var first = await ScriptedServer.StartAsync();
+        await using var second = await ScriptedServer.StartAsync();
+        await using var third = await ScriptedServer.StartAsync();
         ScriptedServer[] servers = [first, second, third];
         servers[2].Asked = _ => throw Refusal("server-1");
         servers[1].Asked = servers[2].Asked;
@@ -89,7 +89,7 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_ConnectionEndsAtAnotherServerThanItsAddressByNow_JoinsByANewOne()
     {
-        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var coordinator = await ScriptedServer.StartAsync();
         string? astray = null;
         coordinator.Asked = call => (astray ??= call.Peer) == call.Peer ? throw NoRun() : Task.CompletedTask;
         await using var alice = new Member(Options(IdentityKey.Create(), coordinator.Address), _log, clock: null);
@@ -120,8 +120,8 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_CoordinatorFreezes_MovesToTheNext()
     {
-        await using var frozen = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var next = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var frozen = await ScriptedServer.StartAsync();
+        await using var next = await ScriptedServer.StartAsync();
         next.Asked = _ => throw Refusal("server-1");
         await using var alice = Join(frozen, next);
         await alice.Events.WhenAsync<NodeEvent.Joined>();
@@ -135,7 +135,7 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task StayAsync_TimersAreEarly_LooksEachTime()
     {
-        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var coordinator = await ScriptedServer.StartAsync();
         var clock = new EarlyClock();
         var looks = new EventLog<string>();
         coordinator.Asked = _ =>
@@ -158,8 +158,8 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_CoordinatorIsSlowAndNoOtherCoordinates_Stays()
     {
-        await using var slow = await ScriptedServer.StartAsync(takesKeepAlives: true);
-        await using var other = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var slow = await ScriptedServer.StartAsync();
+        await using var other = await ScriptedServer.StartAsync();
         var asked = new EventLog<string>();
         other.Asked = _ => throw Refusal("server-1");
         await using var alice = Join(slow, other);
@@ -187,7 +187,7 @@ public sealed class ServerGroupTests : IDisposable
     public async Task RunAsync_OneServerIsNotTrusted_JoinsAnotherAndSaysSoOnce()
     {
         await using var stranger = await LocalWeb.StartAsync(_ => { }, listen: port => port.UseHttps(TestTls.Certificate));
-        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var coordinator = await ScriptedServer.StartAsync();
         var warned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         coordinator.Asked = _ => warned.Task;
         await using var alice = Join(new Uri(stranger.Urls.First()), coordinator.Address);
@@ -216,7 +216,7 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task RunAsync_NobodyCoordinates_TimesOutAndTellsWhatEachSaid()
     {
-        await using var bystander = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var bystander = await ScriptedServer.StartAsync();
         bystander.Asked = _ => throw Refusal("server-9");
         using var closed = new ReservedPorts(1);
         var nobody = new Uri($"http://127.0.0.1:{closed[0]}");
@@ -234,7 +234,7 @@ public sealed class ServerGroupTests : IDisposable
     [Fact]
     public async Task Absence_ServersHaveNoRun_IsNone()
     {
-        await using var idle = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var idle = await ScriptedServer.StartAsync();
         var asked = new EventLog<string>();
         var later = new EventLog<string>();
         idle.Asked = _ => Answer(asked, NoRun());

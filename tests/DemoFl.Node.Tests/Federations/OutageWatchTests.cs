@@ -9,7 +9,7 @@ public sealed class OutageWatchTests : FolderTests
 {
     private static readonly CoordinatorRules Queued = Rules.Of(nodes: 3, rounds: 1) with
     {
-        Backoff = new BackoffRules(_ => DeclineKind.Outage, WaitsForOutages: true),
+        Backoff = new BackoffRules(WaitsForOutages: true),
     };
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed class TakeOverTests
     public async Task Run_CoordinatorDiesAndOneWithAnotherKeyTakesOver_Continues()
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 4));
-        await using var bystander = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        await using var bystander = await ScriptedServer.StartAsync();
         bystander.Asked = _ => throw new RpcException(new Status(StatusCode.Unavailable, "No run is coordinated here now."));
         using var here = new ServerConnection(federation.Address, tlsAuthority: null);
         using var elsewhere = new ServerConnection(bystander.Address, tlsAuthority: null);

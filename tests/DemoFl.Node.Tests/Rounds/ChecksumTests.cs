@@ -125,16 +125,6 @@ public sealed class ChecksumTests
         }
     }
 
-    [Fact]
-    public void Session_OfAnEarlierNodeThatJoinsMeanwhile_GetsNoRequestWithAChecksum()
-    {
-        var session = new Coordinator.Sessions.Session(default, new("old", default, default), default, canLead: true);
-
-        Assert.False(session.Understands(new ServerMessage.RoundOpened(OrderOf("trees"))));
-        Assert.False(session.Understands(new ServerMessage.RoundOpened(Some.Spec() with { Path = ReleasePath.Locked })));
-        Assert.True(session.Understands(new ServerMessage.RoundOpened(OrderOf("trees") with { HasChecksum = false })));
-    }
-
     private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null)
     {
         var spec = Some.Spec();

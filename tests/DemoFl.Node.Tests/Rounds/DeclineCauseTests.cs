@@ -35,23 +35,11 @@ public sealed class DeclineCauseTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Reason_OfEachFailure_IsTheReleasedTextOfItsCause(bool isPrivate)
-    {
-        var declines = Failures.Select(known => BackgroundWork.Outward(Work, known.Failure, isPrivate));
-
-        Assert.All([.. declines, Decline.NoKeysYet, DropReasons.Of(DeclineCause.Unrecorded)], decline =>
-            Assert.Equal(decline.Cause, Received(decline.Reason, V1.DropCause.Unspecified))
-        );
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
     public void Reason_OutOfMemory_IsNamedUnlessUnderAnEpsilon(bool isPrivate)
     {
         string reason = BackgroundWork.Outward(Work, new AggregateException(new InsufficientMemoryException()), isPrivate).Reason;
 
-        Assert.Equal(!isPrivate, EarlierReasons.Read(reason).Reason.Contains("out of memory", StringComparison.Ordinal));
+        Assert.Equal(!isPrivate, reason.Contains("out of memory", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -65,29 +53,16 @@ public sealed class DeclineCauseTests
             Assert.Equal(outage, NodeFrames.FromWire(NodeFrames.ToWire(outage)));
         });
 
-    [Fact]
-    public void Wire_CauseOfALaterRelease_IsTakenFromItsReason() =>
-        Assert.Equal(DeclineCause.TooSlow, Received(DropReasons.TooSlow, (V1.DropCause)99));
-
     [Theory]
-    [InlineData("courses failed")]
-    [InlineData("x is not finite")]
-    [InlineData("x failed: Coordinate 1 of the update is not finite")]
-    [InlineData("making the update failed: the trainer did not deliver; this node's log says why")]
-    [InlineData(DropReasons.Unrecorded)]
-    public void EarlierNode_RefusalThatNamesAColumn_HasOneCauseForEveryName(string column)
-    {
-        Assert.Equal(DeclineCause.Refused, Received($"its table has no column {column}", V1.DropCause.Unspecified));
-        Assert.Equal(DeclineCause.Refused, Received($"'{column}' is not a column", V1.DropCause.Unspecified));
-
-        // Release 2 words every refusal as a failure.
-        Assert.Equal(DeclineCause.Failed, Received($"{Work} failed: its table has no column {column}", V1.DropCause.Unspecified));
-    }
+    [InlineData(0)]
+    [InlineData(99)]
+    public void Wire_WithoutAKnownCause_IsMalformed(int cause) =>
+        Assert.Throws<WireFormatException>(() => Received(DropReasons.TooSlow, (V1.DropCause)cause));
 
     [Fact]
     public async Task Run_RefusalWordedLikeAnOutage_EndsAtOnce()
     {
-        var rules = Rules.Of(nodes: 3, rounds: 1) with { IsFinalRefusal = ReasonCallbacks.FinalByCause };
+        var rules = Rules.Of(nodes: 3, rounds: 1) with { EndsAtRefusal = true };
         await using var federation = await Federation.StartAsync(rules);
         federation.JoinAll(2);
         federation.Join("ada", StubTrainer.Moving((_, _) => throw new NoAnswerException(DropReasons.Unreachable), 1));

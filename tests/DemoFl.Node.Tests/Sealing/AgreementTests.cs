@@ -15,7 +15,7 @@ public sealed class AgreementTests : IDisposable
         ["its key replaced under the signature"] = (c => c.Offers[0] with { Offer = c.Offers[0].Offer with { PublicKey = c.Offers[1].Offer.PublicKey } }, "signature"),
         ["credentials of another node"] = (c => Signed(c.Offers[0].Offer, c.OtherHolder), "not the node it names"),
         ["its second key replaced under the signature"] = (c => c.Offers[0] with { Offer = c.Offers[0].Offer with { EncapsulationKey = c.Offers[1].Offer.EncapsulationKey } }, "signature"),
-        ["without the signature of its second key"] = (c => c.Offers[0] with { HybridSignature = default }, "signature"),
+        ["without its second key"] = (c => Signed(c.Offers[0].Offer with { EncapsulationKey = default }, c.Holder), "ML-KEM"),
         ["a second key that is none"] = (c => Signed(c.Offers[0].Offer with { EncapsulationKey = new byte[9] }, c.Holder), "ML-KEM"),
         ["a key off the curve"] = (c => Signed(c.Offers[0].Offer with { PublicKey = new byte[65] }, c.Holder), "ECDH key is invalid"),
         ["another slot than its holder's"] = (c => Signed(c.Offers[0].Offer with { Slot = new Slot(1) }, c.Holder), "seat"),
@@ -159,10 +159,7 @@ public sealed class AgreementTests : IDisposable
     public void Dispose() => _circle.Dispose();
 
     private static SignedOffer Signed(KeyOffer offer, Peer signer, string domain = KeyOffer.Domain) => new(
-        offer, new Credentials(signer.Options.Name, signer.Options.Key.PublicKey, default), signer.Sign(domain, offer.Statement()))
-    {
-        HybridSignature = signer.Sign(domain, offer.HybridStatement()),
-    };
+        offer, new Credentials(signer.Options.Name, signer.Options.Key.PublicKey, default), signer.Sign(domain, offer.Statement()));
 
     private SignedAnswer Answered() => _circle.Party.Book.Answer(Offer).Answer!;
 

@@ -7,16 +7,10 @@ internal sealed class Peer : IDisposable
 {
     private readonly IdentityKey _key = IdentityKey.Create();
 
-    private readonly bool _knowsHybrid;
-    private readonly bool _hybridOnly;
-
     /// <param name="name">Its name.</param>
     /// <param name="trust">Whom it trusts; whom it sees first without.</param>
-    /// <param name="knowsHybrid">Whether it is of the second release or a later one.</param>
-    /// <param name="hybridOnly">Whether it demands as much of others.</param>
-    public Peer(string name, ITrustPolicy? trust = null, bool knowsHybrid = true, bool hybridOnly = false)
+    public Peer(string name, ITrustPolicy? trust = null)
     {
-        (_knowsHybrid, _hybridOnly) = (knowsHybrid, hybridOnly);
         Options = new NodeOptions
         {
             Server = new Uri("http://127.0.0.1:1"), Name = name, Key = _key, Trust = trust ?? new FirstUseTrust(), Trainer = new NoTrainer(),
@@ -33,7 +27,7 @@ internal sealed class Peer : IDisposable
 
     /// <summary>Its channels in another connection: none yet.</summary>
     public NodeChannels Restarted() =>
-        new(new Keyring(Options.Name, _key, default, Options.Trust, TimeProvider.System) { KnowsHybrid = _knowsHybrid }, Options.Incarnation, Some.Run, _hybridOnly);
+        new(new Keyring(Options.Name, _key, default, Options.Trust, TimeProvider.System), Options.Incarnation, Some.Run);
 
     public byte[] Sign(string domain, byte[] statement) => _key.Sign(domain, statement);
 

@@ -201,7 +201,7 @@ public sealed class ReseatTests : IDisposable
 
         Assert.Contains("not in the roster", careful.Book.Judge(offer), StringComparison.Ordinal);
         Assert.Null(_circle.Holder.Book.Judge(offer));
-        Assert.Contains("signature", _circle.Holder.Book.Judge(offer with { HybridSignature = new byte[64] }), StringComparison.Ordinal);
+        Assert.Contains("signature", _circle.Holder.Book.Judge(offer with { Signature = new byte[64] }), StringComparison.Ordinal);
         Assert.Contains("another run", _circle.Holder.Book.Judge(offer with { Offer = offer.Offer with { Run = new RunId(8) } }), StringComparison.Ordinal);
     }
 

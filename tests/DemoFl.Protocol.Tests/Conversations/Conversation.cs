@@ -14,8 +14,6 @@ internal sealed class Conversation
     private readonly List<Speaker> _nodes = [];
     private readonly List<string> _lines = [];
     private readonly List<CoordinatorEffect> _effects = [];
-    private string? _older;
-    private bool _locks;
     private CoordinatorRules _rules = null!;
     private CoordinatorMachine _server = null!;
 
@@ -89,8 +87,6 @@ internal sealed class Conversation
         var given = settings.Select(s => s.Split('=')).ToDictionary(s => s[0], s => s[^1], StringComparer.Ordinal);
         int Number(string key, int otherwise) =>
             given.TryGetValue(key, out string? value) ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
-        _older = given.GetValueOrDefault("older");
-        _locks = given.ContainsKey("locks");
         var care = new LeaderCare(
             TimeSpan.FromMilliseconds(500),
             Tenure: Number("tenure", 10),
@@ -104,6 +100,7 @@ internal sealed class Conversation
             layout: given.ContainsKey("rotating") ? Layout.Rotating : Layout.Masked,
             care: care
         );
+        _rules = _rules with { SumsStaySecret = !given.ContainsKey("locks") };
         _rules = given.ContainsKey("sample") ? _rules with { Fraction = 0.5 } : _rules;
         _server = new CoordinatorMachine(_rules, new Standing(default, default, 0, Some.Hash("model"), 0.5).Under(_rules), entropy: 1);
         Array.ForEach(Speaker.Names[..Number("nodes", 4)], Join);
@@ -113,8 +110,7 @@ internal sealed class Conversation
     {
         var node = new Speaker(this, name);
         _nodes.Add(node);
-        var arrived = new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true);
-        Hear(arrived with { SignsEarly = name != _older, LocksSums = _locks && name != _older });
+        Hear(new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true));
     }
 
     private Speaker NodeOf(string name) => _nodes.Single(n => n.Name == name);

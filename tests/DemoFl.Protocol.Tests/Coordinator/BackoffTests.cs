@@ -1,15 +1,15 @@
 namespace DemoFl.Protocol.Tests.Coordinator;
 
-/// <summary>Pauses between aborted rounds, with three parties of which every one is needed. A reason is the name of its kind.</summary>
+/// <summary>Pauses between aborted rounds, with three parties of which every one is needed.</summary>
 public sealed class BackoffTests
 {
     private static readonly CoordinatorRules Queued = Some.Rules(minimumNodes: 3, rounds: 100) with
     {
         MaxConsecutiveAborts = 20,
-        Backoff = new BackoffRules(Enum.Parse<DeclineKind>, WaitsForOutages: true),
+        Backoff = new BackoffRules(WaitsForOutages: true),
     };
 
-    private static readonly NodeMessage.Availability Down = new(nameof(DeclineKind.Outage));
+    private static readonly NodeMessage.Availability Down = new("it is down") { Cause = DeclineCause.TrainerUnreachable };
     private static readonly NodeMessage.Availability Up = new(null);
 
     private CoordinatorUnderTest _coordinator = null!;
@@ -155,7 +155,7 @@ public sealed class BackoffTests
         for (int step = 0; machine.Phase != CoordinatorPhase.Finished && step < 100; step++)
         {
             ForAll(i => new CoordinatorInput.NodeSaid(Some.Node(i), isReported ? Down : Up));
-            var declined = new NodeMessage.Declined(machine.Round, nameof(DeclineKind.Outage));
+            var declined = DeclineOf(DeclineKind.Outage).ToMessage(machine.Round);
             ForAll(i => new CoordinatorInput.NodeSaid(Some.Node(i), declined));
             machine.Step(new CoordinatorInput.Tick(), now = machine.NextDeadline ?? now, effects);
         }
@@ -173,6 +173,9 @@ public sealed class BackoffTests
             .OfType<CoordinatorEvent.WaitingForRecovery>()
             .Single(waiting => waiting.Pause is null);
 
+    private static Decline DeclineOf(DeclineKind kind) =>
+        Enum.GetValues<DeclineCause>().Select(cause => new Decline(cause, $"{kind}")).First(decline => decline.Kind == kind);
+
     private static int[] Awaited(List<CoordinatorEffect> effects) => [.. Wait(effects).Faults.Select(f => Some.NumberOf(f.Node)).Order()];
 
     private void Start(CoordinatorRules rules)
@@ -188,7 +191,7 @@ public sealed class BackoffTests
         return
         [
             .. Enumerable.Range(0, 3 - kinds.Length).SelectMany(party => _coordinator.Upload(party)),
-            .. kinds.SelectMany((kind, i) => _coordinator.Say(2 - i, new NodeMessage.Declined(round, $"{kind}"))),
+            .. kinds.SelectMany((kind, i) => _coordinator.Say(2 - i, DeclineOf(kind).ToMessage(round))),
         ];
     }
 

@@ -3,21 +3,9 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>The coordinator's side of the attempt that leaders sign during the uploads. Nodes 0 and 1 lead parties 0 to 4.</summary>
 public class EarlyAttemptTests
 {
-    private readonly CoordinatorUnderTest _coordinator = new(Some.Rules(2, ElectionMode.First, 5)) { SignsEarly = _ => true };
+    private readonly CoordinatorUnderTest _coordinator = new(Some.Rules(2, ElectionMode.First, 5)) { SignsEarly = true };
 
     public EarlyAttemptTests() => _coordinator.ToUploading(5);
-
-    [Theory]
-    [InlineData(0, false, false)]
-    [InlineData(4, false, true)]
-    [InlineData(4, true, false)]
-    public void Open_WithAnOlderNode_InvitesOnlyIfItCannotBeAffected(int older, bool leadersIntersect, bool invites)
-    {
-        var rules = Some.Rules(2, ElectionMode.First, 5, care: LeaderCare.Default with { LeadersIntersect = leadersIntersect });
-        var coordinator = new CoordinatorUnderTest(rules) { SignsEarly = node => node != older };
-
-        Assert.Equal(invites, !coordinator.ToUploading(5).Silent<ServerMessage.PartiesExpected>());
-    }
 
     [Fact]
     public void Digests_BeforeTheUploads_CloseWithTheLastUploadAndNoQuestion()
@@ -74,7 +62,7 @@ public class EarlyAttemptTests
     public void Departed_MorePartiesThanAMessageNames_StopsTellingTheLeaders()
     {
         const int Nodes = ServerMessage.PartiesExpected.MaxAbsent + 6;
-        var coordinator = new CoordinatorUnderTest(Some.Rules(2, ElectionMode.First, Nodes)) { SignsEarly = _ => true };
+        var coordinator = new CoordinatorUnderTest(Some.Rules(2, ElectionMode.First, Nodes)) { SignsEarly = true };
         coordinator.ToUploading(Nodes);
 
         var told = Enumerable.Range(4, Nodes - 4).SelectMany(node => coordinator.Depart(node)).Messages<ServerMessage.PartiesExpected>();

@@ -58,15 +58,6 @@ public class EvaluationRoundTests
     }
 
     [Fact]
-    public void Commit_LegacyNodeHasArrived_SkipsTheEvaluation()
-    {
-        var run = new ExactRun(OneRound).Start();
-        run.Rescale();
-        run.Arrive(4, isLegacy: true);
-        AssertSkipped(run.Commit());
-    }
-
-    [Fact]
     public void Restart_NodesHaveFinished_SkipsTheFinalEvaluationAfterTheUploadDeadline()
     {
         var coordinator = new ExactRun(OneRound, Trained).Coordinator;

@@ -1,6 +1,6 @@
 namespace DemoFl.Protocol.Tests.Coordinator;
 
-/// <summary>Calibration, overflows and the fallback for legacy nodes.</summary>
+/// <summary>Calibration and overflows.</summary>
 public class ExactAveragingTests
 {
     [Fact]
@@ -75,33 +75,5 @@ public class ExactAveragingTests
         run.Rescale();
         run.Rescale();
         Assert.False(run.Rescale().Says<ServerMessage.RunFinished>().Succeeded);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(3)]
-    public void Start_LegacyLeaderOrParty_OpensRoundOneWithoutDetails(int legacy)
-    {
-        var run = new ExactRun(ExactRun.Rules()).Start(legacy);
-        Assert.Equal(Some.Spec(parties: 4).Digest, run.Spec.Digest);
-        Assert.Equal([0, 1], run.Coordinator.Holders);
-    }
-
-    [Fact]
-    public void LegacyNode_ArrivesAndLeaves_ClipsMeanwhileAndThenRecalibrates()
-    {
-        var run = new ExactRun(ExactRun.Rules()).Start();
-        run.Arrive(4, isLegacy: true);
-        Assert.Equal("node-04", Assert.Single(run.Rescale().Reports<CoordinatorEvent.LegacyNodes>().Names));
-        Assert.Null(run.Spec.Details);
-        Assert.DoesNotContain(run.Commit(), e => e is CoordinatorEffect.Report { Event: CoordinatorEvent.LegacyNodes });
-        Assert.Null(run.Spec.Details);
-
-        run.Coordinator.Depart(4);
-        run.Commit();
-
-        Assert.Equal((3ul, RoundPurpose.Calibration), run.Open);
-        run.Rescale();
-        Assert.Equal((true, 3, ExactRun.Limits), (run.Spec.Details!.IsExact, run.Spec.Details.Index, run.Spec.Details.Limits));
     }
 }

@@ -8,8 +8,6 @@ public sealed class SubjectTests
     private static readonly CoordinatorRules Rules = Some.Rules() with { MaxConsecutiveAborts = 2 };
     private readonly List<CoordinatorEffect> _effects = [];
     private TimeSpan _now;
-    private int _release3 = -1;
-    private int _release6 = -1;
 
     [Fact]
     public void CommitDone_WithTheNextQuestion_OpensThatRound()
@@ -23,34 +21,6 @@ public sealed class SubjectTests
 
         Commit(machine, new NextStep.End(true, "all is known"));
         Assert.Equal("all is known", _effects.OfType<CoordinatorEffect.Finish>().Single().Reason);
-    }
-
-    [Theory]
-    [InlineData(-1, 5, 0)]
-    [InlineData(3, 4, 1)]
-    public void Question_WithTermsOfRelease3_UsesThemAndWarnsOnlyWithSuchANode(int earlier, int length, int warnings)
-    {
-        var question = (SubjectQuestion)Ask("sum", 5).Question;
-        var machine = Begin(new NextStep.Ask(question with { Release3Terms = question.Terms with { Length = 4 } }));
-        _release3 = earlier;
-        Gather(machine, 4);
-        Assert.Equal(length, Opened().Terms.Length);
-        Assert.Equal(
-            warnings,
-            _effects.Count(e => e is CoordinatorEffect.Report { Event: CoordinatorEvent.Warning w } && w.Reason.Contains("(node-3)"))
-        );
-    }
-
-    [Theory]
-    [InlineData(-1, 5)]
-    [InlineData(3, 4)]
-    public void Question_WithTermsOfRelease6_UsesThemOnlyWithSuchANode(int earlier, int length)
-    {
-        var question = (SubjectQuestion)Ask("sum", 5).Question;
-        var machine = Begin(new NextStep.Ask(question with { Release6Terms = question.Terms with { Length = 4 } }));
-        _release6 = earlier;
-        Gather(machine, 4);
-        Assert.Equal(length, Opened().Terms.Length);
     }
 
     [Fact]
@@ -230,16 +200,16 @@ public sealed class SubjectTests
     }
 
     [Theory]
-    [InlineData("it is not allowed", "node-3 refused: it is not allowed")]
-    [InlineData("its disk failed", null)]
-    [InlineData("this node has no keys with the leaders yet", null)]
-    public void Declined_ForAFinalReason_EndsTheRunAtOnceAndSaysItOnce(string reason, string? outcome)
+    [InlineData(DeclineCause.Refused, "it is not allowed", "node-3 refused: it is not allowed")]
+    [InlineData(DeclineCause.Unrecorded, "its disk failed", null)]
+    [InlineData(DeclineCause.NoKeys, "this node has no keys with the leaders yet", null)]
+    public void Declined_ForAFinalReason_EndsTheRunAtOnceAndSaysItOnce(DeclineCause cause, string reason, string? outcome)
     {
-        var rules = Rules with { IsFinalRefusal = text => text != "its disk failed" };
+        var rules = Rules with { EndsAtRefusal = true };
         var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Ask("sum", 1, 0, 1, 3)), entropy: 1);
         Gather(machine, 4);
         Upload(machine, 0, 1);
-        Say(machine, 3, new NodeMessage.Declined(machine.Round, reason));
+        Say(machine, 3, new NodeMessage.Declined(machine.Round, reason) { Cause = cause });
 
         Assert.Equal(outcome, _effects.OfType<CoordinatorEffect.Finish>().SingleOrDefault(finish => !finish.Succeeded)?.Reason);
         Assert.Equal(outcome is not null, Reported<CoordinatorEvent.Refused>().IsFinal);
@@ -320,7 +290,7 @@ public sealed class SubjectTests
     [Fact]
     public void Query_LosesALeaderInItsRound_IsNotEnded()
     {
-        var rules = Rules with { IsFinalRefusal = _ => true };
+        var rules = Rules with { EndsAtRefusal = true };
         var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Ask("sum", 1, 0, 1, 3)), entropy: 1);
         Gather(machine, 5);
         Say(machine, 1, new NodeMessage.LeaderRefused(machine.Round, "it has lost its keys"));
@@ -393,7 +363,7 @@ public sealed class SubjectTests
 
     private CoordinatorMachine BeginDriven()
     {
-        var rules = Rules with { OnPartyLost = PartyLossPolicy.Wait, IsFinalRefusal = ReasonCallbacks.FinalByCause };
+        var rules = Rules with { OnPartyLost = PartyLossPolicy.Wait, EndsAtRefusal = true };
         var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Awaited), entropy: 1);
         Gather(machine, 4);
         return machine;
@@ -421,14 +391,7 @@ public sealed class SubjectTests
         Step(machine, new CoordinatorInput.NodeSaid(Some.Node(node), message));
 
     private void Arrive(CoordinatorMachine machine, int node) =>
-        Step(
-            machine,
-            new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node}", Some.Incarnation(node), CanLead: true)
-            {
-                Capabilities = node == _release6 ? Capabilities.None : Capabilities.CountsCategories,
-                Release = node == _release3 ? NodeRelease.Release3 : NodeRelease.Current,
-            }
-        );
+        Step(machine, new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node}", Some.Incarnation(node), CanLead: true));
 
     /// <summary>Joins the nodes and completes key agreement; the first ones become leaders.</summary>
     private void Gather(CoordinatorMachine machine, int nodes)

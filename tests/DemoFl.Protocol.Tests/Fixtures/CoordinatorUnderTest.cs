@@ -10,8 +10,8 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
     public CoordinatorMachine Machine { get; } = new(
         rules, (standing ?? new Standing(default, default, 0, Some.Hash("model"), 0.5)).Under(rules), entropy);
 
-    /// <summary>Which nodes sign early; by default none, so that every round takes a full attempt.</summary>
-    public Func<int, bool> SignsEarly { get; init; } = _ => false;
+    /// <summary>Whether the early attempt may succeed. By default a leader holds no mask in it, so every round takes a full attempt.</summary>
+    public bool SignsEarly { get; init; }
 
     public TimeSpan Now { get; private set; }
 
@@ -29,6 +29,11 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
         if (effects.Messages<ServerMessage.RoundOpened>().LastOrDefault() is { } opened)
         {
             (Spec, Attempt) = ((RoundSpec)opened.Spec, Attempt.First);
+            if (!SignsEarly && Machine.Leaders is { Seats: [var first, ..] })
+            {
+                var nothing = new NodeMessage.HoldingsReported(Spec.Round, Attempt.First, []);
+                Machine.Step(new CoordinatorInput.NodeSaid(first.Holder, nothing), Now, effects);
+            }
         }
 
         Attempt = effects.Messages<ServerMessage.HoldingsAsked>().LastOrDefault()?.Attempt ?? Attempt;
@@ -48,10 +53,7 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
     public List<CoordinatorEffect> Tick() => Step(new CoordinatorInput.Tick());
 
     public List<CoordinatorEffect> Arrive(int node, int? incarnation = null, bool canLead = true) =>
-        Step(new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node:00}", Some.Incarnation(incarnation ?? node), canLead)
-        {
-            SignsEarly = SignsEarly(node),
-        });
+        Step(new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node:00}", Some.Incarnation(incarnation ?? node), canLead));
 
     public List<CoordinatorEffect> ArriveAll(int count) => [.. Enumerable.Range(0, count).SelectMany(i => Arrive(i))];
 

@@ -20,32 +20,32 @@ internal sealed class ExactRun(CoordinatorRules rules, Standing? standing = null
         };
 
     /// <summary>Opens the first round.</summary>
-    public ExactRun Start(int? legacy = null)
+    public ExactRun Start()
     {
         for (int node = 0; node < rules.MinimumNodes; node++)
         {
-            Arrive(node, isLegacy: node == legacy);
+            Arrive(node);
         }
 
-        Elect(legacy);
+        Elect();
         return this;
     }
 
-    public void Arrive(int node, bool isLegacy, bool isSgdOnly = false)
+    public void Arrive(int node, bool isSgdOnly = false)
     {
         _nodes.Add(node);
         var arrived = new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node:00}", Some.Incarnation(node), CanLead: true);
-        Coordinator.Step(arrived with { IsLegacy = isLegacy, IsSgdOnly = isSgdOnly });
+        Coordinator.Step(arrived with { IsSgdOnly = isSgdOnly });
     }
 
     /// <summary>Completes the open election and its key agreement.</summary>
-    public void Elect(int? legacy = null)
+    public void Elect()
     {
         var announced = _nodes.SelectMany(node => Coordinator.Recommend(node)).Says<ServerMessage.LeadersAnnounced>();
         foreach (var seat in announced.Leaders.Seats)
         {
             int holder = Some.NumberOf(seat.Holder);
-            Coordinator.Say(holder, new NodeMessage.OfferMade(Some.Offer(seat, holder == legacy ? new Round(1) : announced.NextRound)));
+            Coordinator.Say(holder, new NodeMessage.OfferMade(Some.Offer(seat, announced.NextRound)));
         }
 
         foreach (int node in _nodes)
@@ -63,7 +63,7 @@ internal sealed class ExactRun(CoordinatorRules rules, Standing? standing = null
     public List<CoordinatorEffect> Commit()
     {
         bool evaluates = Spec.Purpose == RoundPurpose.Evaluation;
-        var history = new TrainingHistory(IsExact: true) { Limits = Spec.Details is null ? default : Limits, IsEvaluation = evaluates };
+        var history = new TrainingHistory(IsExact: true) { Limits = Limits, IsEvaluation = evaluates };
         history = history with { IsLbfgs = Spec.Details is { IsGradient: true } };
         var model = Some.Hash("next model");
         var next = TrainingSchedule.After(rules, Coordinator.Machine.CommittedRounds + (evaluates ? 0 : 1), model, 0.5, null, history);

@@ -76,6 +76,9 @@ internal static class Some
         TimeSpan.FromSeconds(120), TimeSpan.FromSeconds(30), rounds, MaxConsecutiveAborts: 3)
     {
         Care = care ?? Care(LossPolicy.Abort),
+
+        // Leaders then upload separate sums.
+        SumsStaySecret = true,
     };
 
     /// <summary>Beats so rare that deadlines of rounds and phases can be looked at by themselves, and slots for ever.</summary>

@@ -3,15 +3,14 @@ namespace DemoFl.Protocol.Tests.Node;
 public sealed class CodeBindingTests
 {
     [Theory]
-    [InlineData("ours", "ours", false, null)]
-    [InlineData(null, null, false, null)]
-    [InlineData("ours", "other", true, "other code, settings or data")]
-    [InlineData(null, "other", true, "other code, settings or data")]
-    [InlineData("ours", null, false, "`signed-code: false`")]
-    [InlineData("ours", null, true, null)]
-    public void Refusal_Request_IsHeldToTheAnnouncedTerms(string? announced, string? stated, bool acceptsUnsigned, string? words)
+    [InlineData("ours", "ours", null)]
+    [InlineData(null, null, null)]
+    [InlineData("ours", "other", "other code, settings or data")]
+    [InlineData(null, "other", "other code, settings or data")]
+    [InlineData("ours", null, "does not sign the terms")]
+    public void Refusal_Request_IsHeldToTheAnnouncedTerms(string? announced, string? stated, string? words)
     {
-        var binding = new CodeBinding(TermsOf(announced)) { AcceptsUnsigned = () => acceptsUnsigned };
+        var binding = new CodeBinding(TermsOf(announced));
 
         var refusal = binding.Refusal(Some.Spec() with { CodeTerms = TermsOf(stated) });
 

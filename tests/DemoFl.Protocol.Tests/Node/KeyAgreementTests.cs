@@ -85,25 +85,6 @@ public class KeyAgreementTests
         Assert.Empty(_node.FromHolder(2, new PeerMessage.Confirm()));
     }
 
-    /// <summary>A leader of the first release leads all the same, and the node's owner sees what that means.</summary>
-    [Fact]
-    public void Confirmed_ByAHolderThatKnowsTheClassicalSuiteAlone_IsNamedAlsoInLaterTerms()
-    {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
-        _node.Hear(Some.Offers(Leaders));
-        _node.FromHolder(0, new PeerMessage.Confirm());
-        _node.FromHolder(1, new PeerMessage.Confirm { IsClassical = true });
-        Assert.Equal([new Slot(1)], Classical(_node.FromHolder(2, new PeerMessage.Confirm())));
-
-        var next = Some.Replaced(Leaders, slot: 2, holder: 4);
-        _node.Hear(new ServerMessage.LeadersAnnounced(next));
-        _node.Hear(Some.Offers(next));
-        Assert.Equal([new Slot(1)], Classical(_node.FromHolder(2, new PeerMessage.Confirm())));
-
-        static IEnumerable<Slot> Classical(IEnumerable<NodeEffect> effects) =>
-            Assert.IsType<NodeEvent.KeysEstablished>(Assert.Single(effects.OfType<NodeEffect.Report>()).Event).Classical;
-    }
-
     [Fact]
     public void Confirmed_BeforeAnswering_DoesNotCount()
     {

@@ -34,15 +34,12 @@ internal sealed class ScriptedNode : IDisposable
 
     public V1.Relay.RelayClient Relay { get; }
 
-    public bool ServerTakesKeepAlives { get; private set; }
-
     /// <summary>Options of a call that belongs to this node's session.</summary>
     public CallOptions Call { get; private set; }
 
     /// <summary>Joins; with the key of an earlier node, as that node in another life.</summary>
     public static async Task<ScriptedNode> JoinAsync(
-        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool takesKeepAlives = false,
-        bool hasData = true)
+        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool hasData = true)
     {
         var node = new ScriptedNode(channel, name, key ?? IdentityKey.Create());
         await node._control.RequestStream.SayInTimeAsync(new NodeFrame
@@ -53,7 +50,6 @@ internal sealed class ScriptedNode : IDisposable
                 Incarnation = Field.Of(node.Incarnation),
                 CanLead = true,
                 Credentials = Records.ToWire(node.Credentials),
-                KeepAlive = takesKeepAlives,
                 WithoutData = !hasData,
             },
         }, CancellationToken.None);
@@ -66,7 +62,6 @@ internal sealed class ScriptedNode : IDisposable
             Proof = new JoinProof { Signature = Field.Of(node.Key.Sign(JoinStatement.Domain, statement.Statement())) },
         }, CancellationToken.None);
         var accepted = await node.ExpectAsync(f => f.Accepted);
-        node.ServerTakesKeepAlives = accepted.KeepAlive;
         node.Call = new CallOptions(new Metadata { { SessionTable.TokenHeader, accepted.Session.ToStringUtf8() } }, cancellationToken: node._patience.Token);
         return node;
     }

@@ -35,11 +35,11 @@ internal sealed class TestServer : RunningServer
         return channel;
     }
 
-    public async Task<ScriptedNode> JoinAsync(string name, IdentityKey? key = null, bool takesKeepAlives = false)
+    public async Task<ScriptedNode> JoinAsync(string name, IdentityKey? key = null)
     {
         // The TLS channel binding of the node's proof.
         var binding = Used.Certificate is { } certificate ? new Hash256(certificate.GetCertHash(HashAlgorithmName.SHA256)) : default;
-        var node = await ScriptedNode.JoinAsync(Connect(), name, binding, key, takesKeepAlives);
+        var node = await ScriptedNode.JoinAsync(Connect(), name, binding, key);
         _owned.Add(node);
         return node;
     }

@@ -27,26 +27,4 @@ public sealed class CapabilityTests
             Assert.Equal(request, written);
         }
     }
-
-    [Theory]
-    [InlineData(true, true, "COUNTS_UNKNOWN")]
-    [InlineData(false, true, null)]
-    [InlineData(false, false, "COUNTS_UNKNOWN")]
-    public void Admit_NodeWithPartOfATasksRequirement_IsRefusedWhereItApplies(bool hasData, bool isOnlyForParties, string? cause)
-    {
-        const Capabilities Needed = Capabilities.Evaluates | Capabilities.Locks;
-        var requirement = new NodeRequirement(Needed, "COUNTS_UNKNOWN", "counts") { IsOnlyForParties = isOnlyForParties };
-        var traits = new TaskTraits("count", HasModel: false, RunsBetweenRounds: false) { Requirements = [requirement] };
-        var check = new CapabilityCheck(Some.Job() with { Traits = traits }, _ => { });
-
-        Assert.Equal(cause, check.Admit(SessionWith(Capabilities.Locks, hasData))?.Cause);
-        Assert.Null(check.Admit(SessionWith(Needed, hasData)));
-    }
-
-    private static Session SessionWith(Capabilities declared, bool hasData) =>
-        new(Some.Node(1), new Credentials("alice", default, default), default, canLead: true)
-        {
-            Capabilities = declared,
-            HasData = hasData,
-        };
 }

@@ -51,8 +51,6 @@ public sealed class DuplicateKeyCheckTests
     private static Session Process(int incarnation, string from = "10.0.0.1") =>
         new(Some.Node(1), new Credentials("alice", default, default), new Incarnation((UInt128)incarnation), canLead: true)
         {
-            TakesKeepAlives = true,
-            HearsOfCopies = true,
             From = (from, from),
         };
 

@@ -27,12 +27,34 @@ public sealed class JoinHandshakeTests : IDisposable
         Assert.Equal(("alice", new Incarnation(7), true), (session.Credentials.Name, session.Incarnation, session.CanLead));
     }
 
-    [Fact]
-    public async Task AdmitAsync_OfAnotherVersion_IsRefused()
+    [Theory]
+    [InlineData(1u, "Upgrade the node", 1)]
+    [InlineData(3u, "Ask the server's operator to upgrade it", 0)]
+    public async Task AdmitAsync_OfAnotherVersion_SaysWhoMustUpgradeUntilTheNodeJoins(uint version, string remedy, int outdated)
     {
+        var handshake = Handshake(Settings());
         var request = Request(_alice, "alice");
-        request.ProtocolVersion++;
-        await RefusedAsync(StatusCode.FailedPrecondition, "VERSION_UNSUPPORTED", "same release", () => JoinAsync(Settings(), request, _alice));
+        request.ProtocolVersion = version;
+
+        await RefusedAsync(StatusCode.FailedPrecondition, "VERSION_UNSUPPORTED", remedy, () => JoinAsync(handshake, request, _alice));
+        Assert.Equal(Enumerable.Repeat("alice", outdated), handshake.Versions.Outdated);
+
+        await JoinAsync(handshake, Request(_alice, "alice"), _alice);
+        Assert.Empty(handshake.Versions.Outdated);
+    }
+
+    [Fact]
+    public void Outdated_AfterManyClaimedNames_HasOnlyTheNewestValidOnes()
+    {
+        var versions = new Presence.VersionCheck();
+        string[] names = [.. Enumerable.Range(1000, Presence.VersionCheck.MaxNames + 1).Select(number => $"site-{number}")];
+        foreach (string name in names.Append("two\nlines").Append(new string('x', 10_000)))
+        {
+            var request = new JoinRequest { ProtocolVersion = 1, Credentials = new() { Name = name } };
+            Assert.Throws<RpcException>(() => versions.Require(request));
+        }
+
+        Assert.Equal(names[1..], versions.Outdated);
     }
 
     [Theory]
@@ -185,93 +207,17 @@ public sealed class JoinHandshakeTests : IDisposable
         await RefusedAsync(StatusCode.DeadlineExceeded, "PROOF_LATE", "no proof within 15 s", () => joining);
     }
 
-    /// <summary>Nodes of the first release would drop the orders of such a run.</summary>
+    /// <summary>Such a node would use its only dataset, whatever the job names.</summary>
     [Fact]
-    public async Task AdmitAsync_OfANodeThatKnowsNoSubjects_IsTurnedAwayAndNamedOnce()
+    public async Task AdmitAsync_NodeWithoutNamedDatasets_IsRejectedFromAJobThatNamesOneAndNamedOnce()
     {
         var named = new List<CoordinatorEvent>();
-        var handshake = Handshake(Some.Job(Some.Rules() with { Groups = 2 }), named);
+        var handshake = Handshake(Some.Job() with { Description = new() { Dataset = "trial" } }, named);
         for (int i = 0; i < 2; i++)
         {
             await RefusedAsync(
-                StatusCode.FailedPrecondition, "SUBJECT_UNKNOWN", "into groups",
-                () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
+                StatusCode.FailedPrecondition, "DATASETS_UNKNOWN", "'trial'", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
         }
-
-        Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
-    }
-
-    [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public async Task AdmitAsync_UnderASchemaWithUnitsOfTime_WarnsOfAnEarlierNode(bool isCurrent, int warnings)
-    {
-        var named = new List<CoordinatorEvent>();
-        var handshake = Handshake(Some.Job() with { ConvertsDurations = true }, named);
-        var request = Request(_alice, "alice");
-        (request.RoundDetails, request.AdaptiveTables) = (true, isCurrent);
-
-        await JoinAsync(handshake, request, _alice);
-
-        Assert.Equal(warnings, named.OfType<CoordinatorEvent.Warning>().Count());
-    }
-
-    /// <summary>An earlier node would train its own code instead.</summary>
-    [Fact]
-    public Task AdmitAsync_EarlierNodeInAJobWithCode_IsRejected()
-    {
-        var code = new DemoFl.Storage.CodeArchive("demofl code 1\n4 train.py\npass\n"u8);
-        var handshake = Handshake(Some.Job() with { Description = new() { Code = code } }, []);
-        return RefusedAsync(
-            StatusCode.FailedPrecondition, "CODE_UNKNOWN", "own code", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
-    }
-
-    /// <summary>An earlier node would use its only dataset, whatever the job names.</summary>
-    [Fact]
-    public Task AdmitAsync_NodeWithoutNamedDatasets_IsRejectedFromAJobThatNamesOne()
-    {
-        var handshake = Handshake(Some.Job() with { Description = new() { Dataset = "trial" } }, []);
-        return RefusedAsync(
-            StatusCode.FailedPrecondition, "DATASETS_UNKNOWN", "'trial'", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
-    }
-
-    [Fact]
-    public async Task AdmitAsync_EarlierNodeInAPlan_IsRejectedByName()
-    {
-        var named = new List<CoordinatorEvent>();
-        var handshake = Handshake(Some.Job() with { Description = new() { Plan = "{}" } }, named);
-
-        await RefusedAsync(
-            StatusCode.FailedPrecondition, "PLANS_UNKNOWN", "study plan", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
-
-        Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
-    }
-
-    /// <summary>The run says who its keys will not withstand a quantum computer with.</summary>
-    [Fact]
-    public async Task AdmitAsync_OfANodeThatKnowsNoMlKem_NamesItOnce()
-    {
-        var named = new List<CoordinatorEvent>();
-        var handshake = Handshake(Some.Job(Some.Rules(Layout.Masked)), named);
-        for (int i = 0; i < 2; i++)
-        {
-            await JoinAsync(handshake, Request(_alice, "alice"), _alice);
-        }
-
-        var newer = Request(_bob, "bob");
-        newer.Hybrid = true;
-        await JoinAsync(handshake, newer, _bob);
-
-        Assert.Equal("alice", Assert.IsType<CoordinatorEvent.ClassicalKeys>(Assert.Single(named)).Name);
-    }
-
-    [Fact]
-    public async Task AdmitAsync_OfANodeThatKnowsNoMlKemWhereTheJobDemandsIt_IsTurnedAway()
-    {
-        var named = new List<CoordinatorEvent>();
-        var handshake = Handshake(Some.Job(Some.Rules(Layout.Masked) with { HybridKeys = true }), named);
-
-        await RefusedAsync(StatusCode.FailedPrecondition, "SUITE_UNKNOWN", "ML-KEM", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
 
         Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
     }

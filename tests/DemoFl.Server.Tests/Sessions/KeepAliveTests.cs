@@ -14,12 +14,11 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
     public async Task DisposeAsync() => await _server.DisposeAsync();
 
     [Fact]
-    public async Task Server_WithNothingToSay_SpeaksUpOnEveryStreamOfANodeThatTakesIt()
+    public async Task Server_WithNothingToSay_SpeaksUpOnEveryStreamOfANode()
     {
-        var alice = await _server.JoinAsync("alice", takesKeepAlives: true);
+        var alice = await _server.JoinAsync("alice");
         using var link = await alice.LinkAsync();
         using var heartbeat = await HeartbeatAsync(alice);
-        Assert.True(alice.ServerTakesKeepAlives);
 
         for (int i = 0; i < 3; i++)
         {
@@ -31,27 +30,10 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
         }
     }
 
-    /// <summary>Release 1 treats an unknown message as an error and disconnects.</summary>
-    [Fact]
-    public async Task Server_WithNothingToSay_SaysNothingToANodeOfAnEarlierRelease()
-    {
-        var alice = await _server.JoinAsync("alice");
-        using var link = await alice.LinkAsync();
-        using var heartbeat = await HeartbeatAsync(alice);
-        Assert.False(alice.ServerTakesKeepAlives);
-        Pass(10 * KeepAlives.LongestSilence);
-
-        await link.RequestStream.WriteAsync(new Envelope { Peer = Field.Of(alice.Id), Content = ByteString.CopyFrom(1) });
-        Assert.Equal(ByteString.CopyFrom(1), (await NextAsync(link)).Content);
-        _server.Server.Stop();
-        Assert.NotEqual(ServerFrame.FrameOneofCase.None, (await alice.NextAsync()).FrameCase);
-        Assert.False(await heartbeat.ResponseStream.MoveNext(CancellationToken.None));
-    }
-
     [Fact]
     public async Task Node_ThatSaysNothingButThatItIsThere_IsHeardAsBefore()
     {
-        var alice = await _server.JoinAsync("alice", takesKeepAlives: true);
+        var alice = await _server.JoinAsync("alice");
         using var link = await alice.LinkAsync();
         using var heartbeat = await HeartbeatAsync(alice);
         for (int i = 0; i < 3; i++)

@@ -45,9 +45,6 @@ internal static class TraceText
             case KeyOffer m:
                 text.Append($"offer({m.Slot} of {m.Term} by {m.Holder})");
                 break;
-            case CoordinatorInput.NodeArrived m:
-                AppendArrival(text, m);
-                break;
             case ReadOnlyMemory<byte> or Credentials or RunId:
                 break;
             case IEnumerable m:
@@ -69,18 +66,6 @@ internal static class TraceText
         }
 
         text.Append(']');
-    }
-
-    /// <summary>Like any record, but with the capabilities that change the rounds and have no public property.</summary>
-    private static void AppendArrival(StringBuilder text, CoordinatorInput.NodeArrived m)
-    {
-        object[] values =
-        [
-            m.IsLegacy, m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly,
-            m.Capabilities.Has(Capabilities.CountsCategories), m.KnowsChecksum, m.LocksSums, m.Capabilities.Has(Capabilities.SiteSets),
-            m.TrainingTime, m.HasData, m.AcceptedLeaders,
-        ];
-        text.Append("CoordinatorInput.NodeArrived(").AppendJoin(' ', values.Select(Of)).Append(" )");
     }
 
     private static void AppendRecord(StringBuilder text, object record)

@@ -26,12 +26,9 @@ internal sealed class Accomplices(EvilServer server, Federation federation)
     {
         byte[] key = _randomness.Next256().ToArray();
         var offer = new KeyOffer(run, seat.Since, seat.Slot, seat.Holder, seat.Incarnation, firstRound, key) { EncapsulationKey = key };
-        foreach (byte[] statement in new[] { offer.Statement(), offer.HybridStatement() })
-        {
-            federation.Signatures.Sign(seat.Holder, statement);
-            _offers[Hash256.Of(statement)] = offer;
-        }
-
+        byte[] statement = offer.Statement();
+        federation.Signatures.Sign(seat.Holder, statement);
+        _offers[Hash256.Of(statement)] = offer;
         return new SignedOffer(offer, new Credentials("", default, default), default);
     }
 
@@ -111,7 +108,7 @@ internal sealed class Accomplices(EvilServer server, Federation federation)
         var kind = frame.Context.Kind;
         (SealedKind, PeerMessage)? reply = frame.Content switch
         {
-            SealedContent.Said { Message: PeerMessage.Confirm } => (SealedKind.Confirm, new PeerMessage.Confirm { IsClassical = true }),
+            SealedContent.Said { Message: PeerMessage.Confirm } => (SealedKind.Confirm, new PeerMessage.Confirm()),
             SealedContent.Said { Message: PeerMessage.Announcement m } =>
                 (SealedKind.Acknowledgement, new PeerMessage.Acknowledgement(m.Round, Vector: false)),
             SealedContent.Said { Message: PeerMessage.Affirmation m } =>

@@ -68,7 +68,6 @@ internal sealed class Federation
         Population.Arrive();
         Troubles.Schedule();
         Promises.Settling?.ReportAway();
-        Scenario.Exact?.ScheduleRestarts(this);
         Scenario.Outages?.Schedule(this);
     }
 
@@ -202,9 +201,6 @@ internal sealed class Federation
                 break;
             case CoordinatorEvent.Evaluated:
                 Tally.Count("evaluations");
-                break;
-            case CoordinatorEvent.LegacyNodes:
-                Tally.Count("fallbacks for legacy nodes");
                 break;
             case CoordinatorEvent.Replaced { Round.Value: 0 }:
                 Tally.Count("leaders replaced in round 0");

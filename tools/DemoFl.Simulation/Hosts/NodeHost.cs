@@ -11,7 +11,6 @@ internal sealed class NodeHost
     private readonly Federation _federation;
     private readonly NodeMachine _machine;
     private readonly Seals _seals;
-    private readonly UnsettledEffects _unsettled;
     private readonly NodeWork _work;
     private readonly HostClock _clock;
     private readonly Alarm _alarm;
@@ -29,11 +28,9 @@ internal sealed class NodeHost
     public NodeHost(Federation federation, Resident resident, Incarnation incarnation, NodeMemory memory, NodeVectors? held, string session)
     {
         (_federation, Resident, Incarnation) = (federation, resident, incarnation);
-        IsLegacy = federation.Scenario.Exact?.IsLegacy(resident, federation.Events.Now) ?? false;
         var randomness = Randomness.For(federation.Scenario.Seed, $"{resident.Name} {session}");
         var locking = Randomness.For(federation.Scenario.Seed, $"{resident.Name} {session} locks");
-        bool locks = SignsEarly && federation.Scenario.Locks is { } plan && (plan.Changing != resident.Index || locking.OneIn(2));
-        StandingNonce = locks ? new Nonce(locking.Next256()) : null;
+        StandingNonce = new Nonce(locking.Next256());
         var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
         {
             HasData = resident.HasData,
@@ -50,13 +47,11 @@ internal sealed class NodeHost
         if (federation.Scenario.Job is { } job)
         {
             settings = resident.Site?.Equip(settings, job) ?? settings;
-            KnowsSiteSets = resident.Site?.IsUpgraded ?? true;
         }
 
         KeepsRecord = settings.Sites is not null;
         _machine = new NodeMachine(settings, randomness.Next());
         _seals = new Seals(federation.Scenario.Rules.Run, resident.Id, incarnation, new Keyring(resident.Id, randomness, federation.Signatures));
-        _unsettled = new UnsettledEffects(slot => Channels.ToHolder(slot) is { IsSettled: false });
         _work = new NodeWork(this, federation, _seals.Book, randomness, federation.NewLink($"{resident.Name} uploads {session}"), held);
         if (memory.Agreed is { } agreed)
         {
@@ -72,25 +67,13 @@ internal sealed class NodeHost
 
     public Incarnation Incarnation { get; }
 
-    /// <summary>Whether the session stands for a release that knows neither round details nor round 0.</summary>
-    public bool IsLegacy { get; }
+    public Nonce StandingNonce { get; }
 
-    /// <summary>Null for a session that stands for a release without locked sums.</summary>
-    public Nonce? StandingNonce { get; }
-
-    public bool SignsEarly => !IsLegacy && !_federation.Scenario.OlderNodes.Contains(Resident.Index);
-
-    /// <summary>Older nodes know no roll call, and store no set.</summary>
-    public bool FixesParties => SignsEarly && _federation.Scenario.Parties?.Policy == PartyLossPolicy.Wait
+    public bool FixesParties => _federation.Scenario.Parties?.Policy == PartyLossPolicy.Wait
         && _federation.Scenario.Job?.AnnouncesFixedPartiesTo(Resident.Site) != false;
 
     /// <summary>Whether the session has its site's record of earlier jobs.</summary>
     public bool KeepsRecord { get; }
-
-    /// <summary>Single runs keep the rounds of release 6, because mutants and regressions name their seeds.</summary>
-    public bool KnowsSiteSets { get; }
-
-    public bool KnowsCodeTerms => _federation.Scenario.Code?.KnowsTerms(Resident) == true;
 
     public bool IsAlive { get; private set; } = true;
 
@@ -149,33 +132,7 @@ internal sealed class NodeHost
             return;
         }
 
-        message = _federation.Scenario.Code?.As(message, Resident) ?? message;
-        switch (message)
-        {
-            case ServerMessage.RoundOpened { Spec.CodeTerms: not null } when !KnowsCodeTerms:
-                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} cannot verify the code's terms");
-                break;
-            case ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } spec } when IsLegacy:
-                Promise.Require(_federation.Evil is not null, $"L4: the legacy node {Resident.Name} cannot verify round {spec.Round}");
-                break;
-            case ServerMessage.RoundOpened { Spec.LocksSums: true } when StandingNonce is null:
-                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} is asked to lock sums");
-                break;
-            case ServerMessage.RoundOpened { Spec.HasFixedParties: true } or ServerMessage.SitesInvited when !KnowsSiteSets:
-                // A real server filters these by the session, which can be newer than the machine's member.
-                bool mayBeStale = _federation.Scenario.Job is not { IsUndisturbed: true };
-                Promise.Require(mayBeStale, $"P12: the older node {Resident.Name} gets a message that it does not know");
-                break;
-            case ServerMessage.PartiesExpected when !SignsEarly:
-                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} is asked to sign early");
-                break;
-            case ServerMessage.LeadersAnnounced { NextRound.Value: 0 } announced when IsLegacy:
-                Step(new NodeInput.FromServer(announced with { NextRound = new Round(1) }));
-                break;
-            default:
-                Step(new NodeInput.FromServer(message));
-                break;
-        }
+        Step(new NodeInput.FromServer(_federation.Scenario.Code?.As(message, Resident) ?? message));
     });
 
     /// <summary>A frame from another node, or from this one: a leader is a party too.</summary>
@@ -227,7 +184,6 @@ internal sealed class NodeHost
 
     private void StepOnce(NodeInput input)
     {
-        Release();
         _federation.Note(Resident.Name, input);
         var before = _machine.Memory;
         _machine.Step(input, _clock.Now, _effects);
@@ -236,35 +192,19 @@ internal sealed class NodeHost
         {
             _federation.Note(Resident.Name, effect);
             _federation.Promises.OnNode(this, effect);
-            if (!_unsettled.Holds(effect))
-            {
-                Execute(effect);
-            }
+            Execute(effect);
         }
 
         _effects.Clear();
-    }
-
-    private void Release()
-    {
-        foreach (var effect in _unsettled.Release())
-        {
-            Execute(effect);
-        }
     }
 
     private void Open(NodeId sender, PeerFrame.Sealed frame)
     {
         switch (frame.Content)
         {
-            case SealedContent.Said { Message: PeerMessage.Confirm said } when _seals.Fault(sender, frame, said) is var (lastWord, offer):
-                if (lastWord is not null)
-                {
-                    _federation.Relay(this, sender, lastWord);
-                }
-
-                Answer(offer is null ? [] : [offer]);
-                Release();
+            case SealedContent.Said { Message: PeerMessage.Confirm { Nonce: { } nonce } confirm } when frame.ToHolder:
+                Channels.KeepNonce(sender, nonce);
+                Step(new NodeInput.FromParty(sender, confirm));
                 break;
             case SealedContent.Vector m when frame.ToHolder && _work.Vectors.HoldVector(sender, m):
                 Step(new NodeInput.VectorHeld(sender, m.Round));
@@ -305,7 +245,7 @@ internal sealed class NodeHost
                 break;
             case NodeEffect.StoreParties m:
                 Resident.StoredParties = m.Digest;
-                Resident.Site?.Digests.Add(_federation.Scenario.Rules.Run, new StoredDigest(m.Digest, IsUncompared: KnowsSiteSets));
+                Resident.Site?.Digests.Add(_federation.Scenario.Rules.Run, new StoredDigest(m.Digest, Resident.Site.IsUpgraded));
                 break;
             case NodeEffect.RecordSites m:
                 Resident.Site!.Entries.Add(m.Set);

@@ -16,10 +16,10 @@ internal sealed class NodeWork(
         Unsent = earlier?.Unsent ?? new UnsentUpdate<LocalTraining>(training => training.Cancel(federation.Events.Now)),
     };
 
-    /// <summary>The round or the session is over. A node of an earlier release loses its training with it.</summary>
+    /// <summary>The round or the session is over.</summary>
     public void EndRound()
     {
-        if (!federation.Scenario.KeepsTraining || host.IsLegacy)
+        if (!federation.Scenario.KeepsTraining)
         {
             Vectors.Unsent.Cancel();
         }
@@ -88,7 +88,7 @@ internal sealed class NodeWork(
         {
             ulong[] update = Ring.Draw(randomness);
             var nonce = new Nonce(randomness.Next256());
-            nonce = spec.LocksSums ? host.StandingNonce!.Value : nonce;
+            nonce = spec.LocksSums ? host.StandingNonce : nonce;
             bool mayWait = spec.LocksSums && federation.Scenario.Locks is { SomeWait: true };
             bool waits = mayWait && (federation.Scenario.Outages is not null || randomness.OneIn(5));
             var length = habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt;

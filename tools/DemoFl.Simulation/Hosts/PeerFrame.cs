@@ -22,9 +22,6 @@ internal abstract record PeerFrame
         private readonly SealContext _boundTo = Context;
         private readonly bool _sealedToHolder = ToHolder;
 
-        /// <summary>Whether the channel's keys come from ML-KEM, too.</summary>
-        public bool IsHybrid { get; init; }
-
         /// <summary>Whether the seal holds with this associated data: the one it was made with.</summary>
         /// <exception cref="InvariantException">Another place has the same bytes (promise P7).</exception>
         public bool IsBoundTo(SealContext context, bool toHolder)

@@ -15,26 +15,6 @@ internal sealed class Seals(RunId run, NodeId self, Incarnation incarnation, IKe
             : null;
     }
 
-    /// <summary>
-    /// Checks a peer's confirmation message; null if it is valid. A faulty channel is closed after the slot holder's final message.
-    /// </summary>
-    public (PeerFrame.Sealed? LastWord, SignedOffer? ToAnswer)? Fault(NodeId sender, PeerFrame.Sealed frame, PeerMessage.Confirm said)
-    {
-        var channel = Book.Find(frame.Context with { Sender = sender, Receiver = self }, frame.ToHolder).Channel!;
-        if (Book.Hear(channel, frame.ToHolder, said) is not { } fault)
-        {
-            return null;
-        }
-
-        var context = Book.PlaceOf(channel, SealedKind.Confirm, null, default)!;
-        PeerFrame.Sealed? lastWord =
-            frame.ToHolder && fault.Offer is { } own
-                ? Seal(channel, context, toHolder: false, new SealedContent.Said(new PeerMessage.Confirm { Offer = own })).Frame
-                : null;
-        Book.Close(channel);
-        return (lastWord, frame.ToHolder ? null : fault.Offer);
-    }
-
     /// <summary>Whether the frame is accepted: right channel, no replay, matching context and no stale term.</summary>
     public bool Opens(NodeId sender, PeerFrame.Sealed frame)
     {
@@ -59,11 +39,7 @@ internal sealed class Seals(RunId run, NodeId self, Incarnation incarnation, IKe
         SealContext context,
         bool toHolder,
         SealedContent content
-    ) =>
-        (
-            channel.Peer,
-            new PeerFrame.Sealed(context, toHolder, channel.Keys.NextSequence(), channel.Keys.Key, content) { IsHybrid = channel.IsHybrid }
-        );
+    ) => (channel.Peer, new PeerFrame.Sealed(context, toHolder, channel.Keys.NextSequence(), channel.Keys.Key, content));
 
     private static (SealedKind Kind, Round? Round, Attempt Attempt) ContextOf(SealedContent content) =>
         content switch

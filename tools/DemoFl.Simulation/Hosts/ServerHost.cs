@@ -58,10 +58,7 @@ internal sealed class ServerHost
         _comparing?.OnJoined(resident);
         Step(new CoordinatorInput.NodeArrived(resident.Id, resident.Name, stream.Node.Incarnation, resident.CanLead, stream.Connection)
         {
-            Capabilities = Capabilities.None.With(Capabilities.SiteSets, stream.Node.KnowsSiteSets)
-                .With(Capabilities.CodeTerms, stream.Node.KnowsCodeTerms),
-            IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly, TrainingTime = resident.LastTraining,
-            HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders, LocksSums = stream.Node.StandingNonce is not null,
+            TrainingTime = resident.LastTraining, HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders,
         });
     });
 
@@ -169,7 +166,6 @@ internal sealed class ServerHost
     /// <summary>Past all tampering.</summary>
     public void Transmit(NodeId to, ServerMessage message)
     {
-        message = _federation.Scenario.KeepsHybridOffersBack ? ClassicalOffers.In(message) : message;
         if (_streams.TryGetValue(to.Value, out var stream))
         {
             message = _federation.Scenario.Job?.As(message, stream.Node.Resident.Site) ?? message;
@@ -221,6 +217,7 @@ internal sealed class ServerHost
         var progress = _storage.Recover();
         _federation.Promises.OnStart(progress, _storage.Model);
         var rules = _comparing?.Begin(progress) ?? _federation.Scenario.Rules;
+        rules = rules with { SumsStaySecret = _federation.Scenario.Locks is null };
         return new CoordinatorMachine(rules, progress, Randomness.For(_federation.Scenario.Seed, $"server {Life}").Next());
     }
 

@@ -1,6 +1,6 @@
 namespace DemoFl.Simulation;
 
-/// <summary>Promise P13: an honest leader unmasks a party that requires signed terms only with parties that run its code.</summary>
+/// <summary>Promise P13: an honest leader unmasks a party with code only with parties that run its code.</summary>
 internal sealed class CodePromises(CodePlan plan, Tally tally)
 {
     /// <summary>The honest party behind each mask that has left with a vector.</summary>
@@ -22,7 +22,7 @@ internal sealed class CodePromises(CodePlan plan, Tally tally)
         foreach (var release in _releases)
         {
             Resident[] parties = [.. release.Masks.Select(_masked.GetValueOrDefault).OfType<Resident>()];
-            foreach (var party in parties.Where(plan.RequiresTerms).Where(party => plan.AnnouncedTo(party) is not null))
+            foreach (var party in parties.Where(party => plan.AnnouncedTo(party) is not null))
             {
                 var other = Array.Find(parties, peer => plan.AnnouncedTo(peer) != plan.AnnouncedTo(party));
                 Promise.Require(other is null, $"P13: round {release.Round} sums {party.Name} with {other?.Name}, which runs other code");

@@ -127,10 +127,6 @@ internal sealed class Promises
     {
         if (!sender.Resident.IsCorrupt)
         {
-            // Accomplices may say that they are of the first release; all others know the hybrid suite, whatever the server passes on.
-            Promise.Require(
-                frame.IsHybrid || frame.Context.Kind == SealedKind.Confirm || _federation.Population.Find(receiver) is not { IsCorrupt: false },
-                $"P9: {sender.Resident.Name} seals a {frame.Context.Kind} under keys of the curve alone");
             _candidates.OnSealed(sender, receiver, frame);
             _shares.OnSealed(sender, receiver, frame);
             _parties.OnSealed(sender, frame);

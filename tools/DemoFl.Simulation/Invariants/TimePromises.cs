@@ -49,7 +49,7 @@ internal sealed class TimePromises(Federation federation)
 
     public void OnStruck(Disturbance disturbance, Resident target)
     {
-        bool alone = Scenario.Evil is null && Scenario.Exact?.Legacy is null && Scenario.Job is not { CrashesAtSum: true }
+        bool alone = Scenario.Evil is null && Scenario.Job is not { CrashesAtSum: true }
             && Scenario.Swarm is { Faults: Faults.None, Disturbances.Length: 1 };
         bool lost = disturbance.Trouble is Trouble.Leave or Trouble.Restart or Trouble.Reconnect
             || (disturbance.Trouble == Trouble.Pause && disturbance.Lasting > Detection && federation.Events.Now + Detection < Scenario.Swarm.HealedAt);

@@ -2,7 +2,7 @@ namespace DemoFl.Simulation;
 
 /// <summary>
 /// Draws a service's sites and its jobs, one after another. A quarter of the services always ask the same sites, a quarter have a
-/// dishonest server, and in a quarter of the others some sites begin with release 6.
+/// dishonest server, and in a quarter of the others some sites begin with stored digests only.
 /// </summary>
 internal sealed class ServiceDraw
 {

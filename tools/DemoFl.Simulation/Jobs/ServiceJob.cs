@@ -11,7 +11,7 @@ internal enum Concealment
     /// <summary>Also in the requests that those sites get.</summary>
     InTheirRequests,
 
-    /// <summary>Also in everybody's requests, as if a node of release 6 were connected.</summary>
+    /// <summary>Also in everybody's requests.</summary>
     InAllRequests,
 }
 
@@ -62,9 +62,6 @@ internal sealed record ServiceJob(IReadOnlyList<Site> Sites, bool Waits, Service
 
     /// <summary>The sites whose nodes have warned of this job's set.</summary>
     public HashSet<Site> Warned { get; } = [];
-
-    /// <summary>The sites whose nodes have warned that the fixed parties are not signed.</summary>
-    public HashSet<Site> WarnedOfUnsigned { get; } = [];
 
     /// <summary>The parties that the coordinator has fixed; empty before.</summary>
     public ValueList<NodeId> Fixed { get; private set; }

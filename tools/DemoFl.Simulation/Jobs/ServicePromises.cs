@@ -30,10 +30,6 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
 
         switch (effect)
         {
-            case NodeEffect.Warn { Diagnostic.Code: "fixed-parties-unsigned" }:
-                tally.Count("warnings of unsigned fixed parties");
-                job.WarnedOfUnsigned.Add(site);
-                break;
             case NodeEffect.Warn:
                 _warning.Add(node);
                 break;
@@ -82,7 +78,7 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
         }
 
         Site[] summed = [.. job.Sites.Where(site => release.Parties.Any(term => term.Party == site.Id))];
-        var relying = summed.Where(site => site.DemandsFixedParties && !job.WarnedOfUnsigned.Contains(site));
+        var relying = summed.Where(site => site.DemandsFixedParties);
         if (relying.FirstOrDefault(site => HasFixed(site, release.Spec)) is not { } owner)
         {
             return;

@@ -10,7 +10,7 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
     /// <summary>Whether its policy has <c>fixed-parties</c>.</summary>
     public bool DemandsFixedParties => demandsFixedParties;
 
-    /// <summary>False while it runs release 6, which stores only a digest for each run with fixed parties.</summary>
+    /// <summary>False while it stores only a digest for each run with fixed parties, like those that release 6 has left.</summary>
     public bool IsUpgraded { get; set; } = true;
 
     public Dictionary<RunId, StoredDigest> Digests { get; } = [];

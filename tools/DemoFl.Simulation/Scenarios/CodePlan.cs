@@ -11,16 +11,14 @@ internal enum StatedTerms
     /// <summary>Those that the receiver was announced.</summary>
     OfTheReceiver,
 
-    /// <summary>None, as if a node of release 7 were connected.</summary>
+    /// <summary>None.</summary>
     None,
 }
 
 /// <summary>A run of training code. All nodes are given by their indices.</summary>
-/// <param name="Earlier">The nodes of release 7, which neither know nor check the code's terms.</param>
-/// <param name="Lenient">The nodes whose owners accept requests without the terms.</param>
 /// <param name="Misled">The nodes to which an evil server has announced other code, or none.</param>
 /// <param name="Stated">The terms in the requests.</param>
-internal sealed record CodePlan(ImmutableArray<int> Earlier, ImmutableArray<int> Lenient, ImmutableArray<int> Misled, StatedTerms Stated)
+internal sealed record CodePlan(ImmutableArray<int> Misled, StatedTerms Stated)
 {
     /// <summary>Lower seeds keep their scenarios, because mutants and regressions name them.</summary>
     public const ulong FirstSeed = 20_000;
@@ -30,19 +28,16 @@ internal sealed record CodePlan(ImmutableArray<int> Earlier, ImmutableArray<int>
 
     public static Scenario AddTo(Scenario scenario, SplitMix64 draw)
     {
-        if (scenario is not { Rules.Delivery.HasLeaders: true, Exact: null, OlderNodes.IsEmpty: true })
+        if (scenario is not { Rules.Delivery.HasLeaders: true, Exact: null })
         {
             return scenario;
         }
 
-        ImmutableArray<int> everyone = [.. Enumerable.Range(0, scenario.Nodes)];
-        var earlier = draw.OneIn(3) ? Some() : [];
-
-        // An honest run must succeed, so with an earlier node every owner accepts its rounds.
-        var plan = new CodePlan(earlier, Lenient: earlier.IsEmpty ? Some() : everyone, Misled: [], StatedTerms.OfTheJob);
+        var plan = new CodePlan(Misled: [], StatedTerms.OfTheJob);
         if (scenario.Evil is not null)
         {
-            plan = plan with { Lenient = Some(), Misled = Some(), Stated = draw.Pick(Enum.GetValues<StatedTerms>()) };
+            var misled = Enumerable.Range(0, scenario.Nodes).Where(_ => draw.OneIn(3));
+            plan = new CodePlan([.. misled], draw.Pick(Enum.GetValues<StatedTerms>()));
         }
 
         return scenario with
@@ -50,14 +45,7 @@ internal sealed record CodePlan(ImmutableArray<int> Earlier, ImmutableArray<int>
             Rules = scenario.Rules with { CodeTerms = JobTerms },
             Code = plan,
         };
-
-        ImmutableArray<int> Some() => [.. everyone.Where(_ => draw.OneIn(3))];
     }
-
-    public bool KnowsTerms(Resident node) => !Earlier.Contains(node.Index);
-
-    /// <summary>Whether P13 protects the node.</summary>
-    public bool RequiresTerms(Resident node) => KnowsTerms(node) && !Lenient.Contains(node.Index);
 
     /// <summary>The terms of the code that a node runs; null for a misled node that has a trainer of its own.</summary>
     public Hash256? AnnouncedTo(Resident node)
@@ -70,8 +58,7 @@ internal sealed record CodePlan(ImmutableArray<int> Earlier, ImmutableArray<int>
         return node.Index % 4 == 0 ? null : HarmlessTerms;
     }
 
-    public CodeBinding BindingOf(Resident node) =>
-        new(KnowsTerms(node) ? AnnouncedTo(node) : null) { AcceptsUnsigned = () => Lenient.Contains(node.Index) };
+    public CodeBinding BindingOf(Resident node) => new(AnnouncedTo(node));
 
     /// <summary>The message as the server sends it to one node.</summary>
     public ServerMessage As(ServerMessage message, Resident node)
@@ -81,11 +68,9 @@ internal sealed record CodePlan(ImmutableArray<int> Earlier, ImmutableArray<int>
             return message;
         }
 
-        var terms = Stated == StatedTerms.OfTheReceiver && KnowsTerms(node) ? AnnouncedTo(node) : null;
+        var terms = Stated == StatedTerms.OfTheReceiver ? AnnouncedTo(node) : null;
         return opened with { Spec = opened.Spec with { CodeTerms = terms } };
     }
 
-    public override string ToString() =>
-        $"code with the terms {Stated}, earlier [{string.Join(' ', Earlier)}], lenient [{string.Join(' ', Lenient)}], "
-        + $"misled [{string.Join(' ', Misled)}]";
+    public override string ToString() => $"code with the terms {Stated}, misled [{string.Join(' ', Misled)}]";
 }

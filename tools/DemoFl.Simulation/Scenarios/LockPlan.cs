@@ -1,20 +1,15 @@
 namespace DemoFl.Simulation;
 
-/// <summary>Nodes that lock their sums, beside some that do not.</summary>
-/// <param name="Changing">The index of a node that lacks locked sums in half of its sessions, or null.</param>
+/// <summary>Leaders lock their sums. Without this plan, they upload them separately, as for sums that stay secret.</summary>
 /// <param name="SomeWait">Whether a fifth of the updates wait for acknowledgements, as after a long training.</param>
-internal sealed record LockPlan(int? Changing = null, bool SomeWait = true)
+internal sealed record LockPlan(bool SomeWait = true)
 {
     /// <summary>Lower seeds keep their scenarios, because mutants and regressions name them.</summary>
     public const ulong FirstSeed = 10_000;
 
     public static Scenario AddTo(Scenario scenario, SplitMix64 draw)
     {
-        scenario = scenario with
-        {
-            Locks = new LockPlan(draw.OneIn(3) ? draw.Below(scenario.Nodes) : null),
-            OlderNodes = draw.OneIn(4) ? scenario.OlderNodes : [],
-        };
+        scenario = scenario with { Locks = new LockPlan() };
         scenario = scenario.Evil is not null && draw.OneIn(3) ? WithFalseDeaths(scenario) : scenario;
         return scenario is { Nodes: <= 5, MustFail: false } && draw.OneIn(2) ? WithOnePossibleSet(scenario) : scenario;
     }

@@ -40,7 +40,7 @@ internal sealed record PartyPlan(PartyLossPolicy Policy)
             return ScenarioDraw.WithEnoughAttempts(waiting);
         }
 
-        if (scenario.Leadership != LeaderPlan.None || scenario.Exact?.Legacy is not null || !draw.OneIn(4))
+        if (scenario.Leadership != LeaderPlan.None || !draw.OneIn(4))
         {
             return scenario with { Parties = plan, Rules = rules };
         }

@@ -52,14 +52,8 @@ internal sealed record Scenario(
     /// <summary>Set if rounds take half an hour, and the network fails for hours.</summary>
     public OutagePlan? Outages { get; init; }
 
-    /// <summary>The server passes on classical offers alone. Drawn apart from everything else, which stays as it was.</summary>
-    public bool KeepsHybridOffersBack { get; } = Randomness.For(Seed, "hybrid offers").OneIn(8);
-
-    /// <summary>Whether training outlives its round; nodes of earlier releases cancel it. Drawn apart from everything else.</summary>
+    /// <summary>Whether training outlives its round. Drawn apart from everything else.</summary>
     public bool KeepsTraining { get; init; } = Randomness.For(Seed, "kept training").OneIn(2);
-
-    /// <summary>The indices of the nodes that do not sign early, like those of older releases.</summary>
-    public ImmutableArray<int> OlderNodes { get; init; } = [];
 
     public LeaderPlan Leadership { get; init; } = LeaderPlan.None;
 
@@ -126,7 +120,7 @@ internal sealed record Scenario(
     public override string ToString() =>
         $"seed {Seed}: {Nodes} nodes ({NodesPerProcess} per process, {LateJoiners} late), {Rules.Leaders} leaders {Rules.Election}, "
         + $"{Rules.Layout}, fraction {Rules.Fraction}, k_min {Rules.KMin}, {Rules.Rounds} rounds{(IsChain ? " of a chain" : "")}{(Rules.Standardize ? " after two of statistics" : "")}, "
-        + $"on loss {Rules.Care.OnLoss}, tenure {Rules.Care.Tenure}{(Rules.Care.LeadersIntersect ? ", leaders intersect" : "")}{(KeepsHybridOffersBack ? ", classical offers" : "")}, "
+        + $"on loss {Rules.Care.OnLoss}, tenure {Rules.Care.Tenure}{(Rules.Care.LeadersIntersect ? ", leaders intersect" : "")}, "
         + $"habits [{string.Join(' ', Habits.Where(h => h != Habit.Diligent))}]\n  faults {Swarm.Faults} until {Swarm.HealedAt.TotalSeconds:0.0} s, troubles "
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
@@ -137,6 +131,5 @@ internal sealed record Scenario(
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
         + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")
-        + (OlderNodes.IsEmpty ? "" : $"\n  nodes [{string.Join(' ', OlderNodes)}] do not sign early")
         + (Exact is null ? "" : $"\n  {Exact}, evaluate every {Rules.Options!.EvaluateEvery}");
 }

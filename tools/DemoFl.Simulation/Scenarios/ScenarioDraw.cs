@@ -66,11 +66,7 @@ internal static class ScenarioDraw
         bool chain = Randomness.For(seed, "chain").OneIn(4);
         rules = chain ? rules with { Standardize = false } : rules;
         rules = Randomness.For(seed, "deadline cap").OneIn(4) ? rules with { DeadlineCap = TimeSpan.FromSeconds(12) } : rules;
-        var scenario = new Scenario(seed, nodes, perProcess, late, rules, habits, swarm, plan)
-        {
-            IsChain = chain, OlderNodes = OlderNodes(Randomness.For(seed, "older nodes"), nodes),
-        };
-
+        var scenario = new Scenario(seed, nodes, perProcess, late, rules, habits, swarm, plan) { IsChain = chain };
         return WithEnoughAttempts(scenario);
     }
 
@@ -90,13 +86,6 @@ internal static class ScenarioDraw
         Care = new LeaderCare(
             Heartbeat: TimeSpan.FromMilliseconds(draw.OneIn(2) ? 500 : 200), MissedBeats: draw.Between(2, 4),
             OnLoss: draw.OneIn(5) ? LossPolicy.Abort : LossPolicy.Reseal, Tenure: draw.OneIn(3) ? 0 : draw.Between(1, 4), LeadersIntersect: draw.OneIn(3)),
-    };
-
-    private static ImmutableArray<int> OlderNodes(SplitMix64 draw, int nodes) => draw.Below(4) switch
-    {
-        0 => [.. Enumerable.Range(0, nodes)],
-        1 => [.. Enumerable.Range(0, nodes).Where(_ => draw.OneIn(3))],
-        _ => [],
     };
 
     private static Layout Kind(SplitMix64 draw) => draw.Below(10) switch

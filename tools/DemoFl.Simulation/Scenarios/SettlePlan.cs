@@ -27,7 +27,7 @@ internal sealed record SettlePlan(ValueList<int> Small, int? Refusing)
             Standardize = false,
             OnPartyLost = holdsAnswers ? PartyLossPolicy.Wait : null,
             PartyDeadline = TimeSpan.FromSeconds(30),
-            IsFinalRefusal = ReasonCallbacks.FinalByCause,
+            EndsAtRefusal = true,
             MaxConsecutiveAborts = 1000,
         };
         return scenario with
@@ -35,7 +35,6 @@ internal sealed record SettlePlan(ValueList<int> Small, int? Refusing)
             Rules = rules,
             Settles = plan,
             IsChain = true,
-            OlderNodes = [],
             Parties = holdsAnswers ? new PartyPlan(PartyLossPolicy.Wait) : null,
             Habits = [.. scenario.Habits.Select((_, index) => unwilling.Contains(index) ? Habit.Failing : Habit.Diligent)],
         };

@@ -41,8 +41,7 @@ internal static class AggregationKeys
     public static readonly JobSetting<bool> HybridKeys = Flag(
         "hybrid-keys",
         false,
-        "require post-quantum hybrid key agreement (ECDH and ML-KEM) between all nodes; rejects nodes of the first release, which"
-            + " lack it",
+        "has no effect: all nodes use post-quantum hybrid key agreement (ECDH and ML-KEM)",
         shapes: false
     );
 

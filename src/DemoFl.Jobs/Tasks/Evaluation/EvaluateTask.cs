@@ -59,9 +59,6 @@ internal sealed class EvaluateTask : QueryTask
             dataset.MinRows
         )));
 
-    public override IReadOnlyList<NodeRequirement> Requirements { get; } =
-    [new(Capabilities.Evaluates, "EVALUATION_UNKNOWN", "only evaluates models") { IsOnlyForParties = true }];
-
     public override bool NeedsTrainers(JobValues values) => true;
 
     public override DatasetRefusal? RefusalOf(PartyDataset dataset)

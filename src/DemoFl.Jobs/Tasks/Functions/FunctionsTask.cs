@@ -35,9 +35,6 @@ internal sealed class FunctionsTask : QueryTask
 
     public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, dataset => new FunctionsParty(dataset.Calls))];
 
-    public override IReadOnlyList<NodeRequirement> Requirements { get; } =
-    [new(Capabilities.SiteFunctions, "FUNCTIONS_UNKNOWN", "calls site functions") { IsOnlyForParties = true }];
-
     public override DatasetRefusal? RefusalOf(PartyDataset dataset) =>
         dataset.Calls is null ? new DatasetRefusal(FunctionsParty.NoFunctions, $"{FunctionsParty.NoFunctions}; use `demofl node`") : null;
 

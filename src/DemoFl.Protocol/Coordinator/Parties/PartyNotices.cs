@@ -82,26 +82,6 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         Warn(TrainingCodes.EvaluationWithheld.Of("seen rows", Text), effects);
     }
 
-    /// <summary>Reports the nodes for whose sake the request does not state the fixed parties.</summary>
-    public void OfEarlierNodes(string[] names, List<CoordinatorEffect> effects)
-    {
-        string nodes = string.Join(", ", names.Order(StringComparer.Ordinal).Take(10));
-        string text =
-            $"nodes of an earlier release are connected ({nodes}), so no site can verify that the others keep the fixed parties, "
-            + "and those nodes do not compare them with earlier jobs. Upgrade them";
-        Warn(TrainingCodes.EarlierNodesMethod.Of("fixed parties", text), effects);
-    }
-
-    /// <summary>Reports the nodes for whose sake the request does not state the code's terms.</summary>
-    public void OfUnsignedCode(string[] names, List<CoordinatorEffect> effects)
-    {
-        string nodes = string.Join(", ", names.Order(StringComparer.Ordinal).Take(10));
-        string text =
-            $"nodes of an earlier release are connected ({nodes}), so no site can verify that the others run the same code, "
-            + "and upgraded sites answer only if their owners accept that. Upgrade those nodes";
-        Warn(TrainingCodes.EarlierNodesMethod.Of("signed code", text), effects);
-    }
-
     private void Notify(Member member, PartyRecord record, List<CoordinatorEffect> effects)
     {
         if (!member.HasData)
@@ -113,7 +93,7 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         if (record.IsFixed && !_recorded.Contains(member.Node) && !isReported)
         {
             string text =
-                member.Has(Capabilities.SgdOnly) && rules.Options is { IsLbfgs: true }
+                member.IsSgdOnly && rules.Options is { IsLbfgs: true }
                     ? $"{member.Name} is left out, because its custom trainer cannot take part in an exact fit. "
                         + "To include it, start a new job with on-party-lost: continue, which then trains by SGD"
                     : $"{member.Name} is left out, because the job's roll call has fixed the parties without it";

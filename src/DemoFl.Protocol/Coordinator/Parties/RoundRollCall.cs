@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>
 /// The roll call within one round. A party that has not fixed its set holds its answer back and reports that it is ready. Once all are,
-/// the set is stored and the answers may leave. An upload counts as ready, because nodes of earlier releases know no roll call.
+/// the set is stored and the answers may leave. An upload counts as ready, because a party may have stored the set already.
 /// </summary>
 internal sealed class RoundRollCall(RoundOrder spec, RunParties parties)
 {

@@ -157,46 +157,11 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         return draw.Individually(question, rules);
     }
 
-    /// <summary>Tells the parties of the job's set. The request states fixed parties only if all connected nodes know how.</summary>
+    /// <summary>Tells the parties of the job's set. Returns the request, which states whether they are fixed.</summary>
     public RoundOrder Announce(RoundOrder round, List<CoordinatorEffect> effects)
     {
         _invitations.Before(round, effects);
-        if (rules.OnPartyLost != PartyLossPolicy.Wait)
-        {
-            return round;
-        }
-
-        string[] earlier = [.. members.Unsorted.Where(member => !member.Has(Capabilities.SiteSets)).Select(member => member.Name)];
-        if (earlier is not [])
-        {
-            _notices.OfEarlierNodes(earlier, effects);
-        }
-
-        return round with
-        {
-            HasFixedParties = earlier is [],
-        };
-    }
-
-    /// <summary>States the terms of the job's code, unless a connected node could not verify the request then.</summary>
-    public RoundOrder WithCodeTerms(RoundOrder round, List<CoordinatorEffect> effects)
-    {
-        if (rules.CodeTerms is null || !round.Delivery.HasLeaders)
-        {
-            return round;
-        }
-
-        string[] earlier = [.. members.Unsorted.Where(member => !member.Has(Capabilities.CodeTerms)).Select(member => member.Name)];
-        if (earlier is not [])
-        {
-            _notices.OfUnsignedCode(earlier, effects);
-            return round;
-        }
-
-        return round with
-        {
-            CodeTerms = rules.CodeTerms,
-        };
+        return round with { HasFixedParties = rules.OnPartyLost == PartyLossPolicy.Wait };
     }
 
     /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
@@ -257,7 +222,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
                 continue;
             }
 
-            bool lacksGradients = members.Find(party)?.Has(Capabilities.SgdOnly) == true && rules.Options is { IsLbfgs: true };
+            bool lacksGradients = members.Find(party) is { IsSgdOnly: true } && rules.Options is { IsLbfgs: true };
             string cause = lacksGradients
                 ? "its custom trainer cannot take part in an exact fit. Set on-party-lost to continue, which then trains by SGD"
                 : $"{reason}. Fix that and resume the run";

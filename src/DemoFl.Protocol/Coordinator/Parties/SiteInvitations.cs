@@ -30,7 +30,7 @@ internal sealed class SiteInvitations(CoordinatorRules rules, Membership members
         var invitation = new ServerMessage.SitesInvited(new ValueList<NodeId>(_invited.OrderBy(site => site.Value)));
         foreach (var party in round.Participants)
         {
-            if (members.Find(party)?.Has(Capabilities.SiteSets) == true && _told.Add(party))
+            if (members.Find(party) is not null && _told.Add(party))
             {
                 effects.Add(new CoordinatorEffect.Send(party, invitation));
             }

@@ -96,11 +96,10 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
     }
 
     [Fact]
-    public void Job_ThatNamesARuntime_NeedsTheCapabilityAndHasOtherTerms()
+    public void Job_ThatNamesARuntime_HasOtherTerms()
     {
         Relay.Job[] jobs = [JobIn(""), JobIn("imaging")];
 
-        Assert.Equal([false, true], jobs.Select(job => NodeRequirement.AllOf(job).Any(needed => needed.Needs == Capabilities.Runtimes)));
         Assert.Distinct(jobs.Select(job => OfferOf(job).Terms.CodeTerms));
         Assert.NotEqual(CallBroadcast.TermsOf("code", "request", ""), CallBroadcast.TermsOf("code", "request", "", "imaging"));
         Assert.Throws<SettingsException>(() => JobFile.Read(null, ["runtime=imaging"]));

@@ -29,10 +29,7 @@ internal static class Samples
 
     public static SignedOffer Offer(int slot, int node, ulong term = 4, ulong firstRound = 9) => new(
         new KeyOffer(Run, new Term(term), new Slot(slot), Node(node), Life(node), new Round(firstRound), Filled(65, 4)) { EncapsulationKey = Filled(1184, 5) },
-        Credentials(node), Filled(64, node))
-    {
-        HybridSignature = Filled(64, node),
-    };
+        Credentials(node), Filled(64, node));
 
     public static SignedAnswer Answer(int node) =>
         new(new KeyAnswer(Hash256.Of("offer"u8), Node(node), Life(node), Filled(65, 4)) { Ciphertext = Filled(1088, 6) }, Credentials(node), Filled(64, node));

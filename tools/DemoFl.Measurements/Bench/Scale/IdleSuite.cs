@@ -42,7 +42,7 @@ internal sealed class IdleSuite : ISuite
         using var leader = Worker.Start(WorkerHost.Leader);
         var address = await server.AskAsync<Uri>("open", new FederationOrder(nodes, Leaders: 1));
         await leader.TellAsync("lead", new LeaderRole.Post(address, 1));
-        return await EachAsync(server, nodes - 1, idle, async i => await LightNode.JoinAsync(address, $"party-{i}", keepAlive: true));
+        return await EachAsync(server, nodes - 1, idle, async i => await LightNode.JoinAsync(address, $"party-{i}"));
     }
 
     private static async Task<Idleness> BareAsync(int connections, TimeSpan idle, string kind, Func<Uri, Task<IDisposable>> open)

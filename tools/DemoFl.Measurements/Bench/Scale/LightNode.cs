@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.V1;
@@ -36,7 +37,7 @@ internal sealed class LightNode : IDisposable
     public CallOptions Call { get; private set; }
 
     /// <exception cref="RpcException">The server does not let it in.</exception>
-    public static async Task<LightNode> JoinAsync(Uri server, string name, bool canLead = false, bool keepAlive = false)
+    public static async Task<LightNode> JoinAsync(Uri server, string name, bool canLead = false)
     {
         var node = new LightNode(server);
         var credentials = new Protocol.Credentials(name, node._key.PublicKey, default);
@@ -44,8 +45,8 @@ internal sealed class LightNode : IDisposable
         {
             Join = new JoinRequest
             {
-                ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(node._incarnation), CanLead = canLead, KeepAlive = keepAlive,
-                Credentials = Records.ToWire(credentials), SignsEarly = true, Checksums = true, Locks = true,
+                ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(node._incarnation), CanLead = canLead,
+                Credentials = Records.ToWire(credentials),
             },
         });
         var challenge = (await node.NextAsync())!.Challenge;
@@ -64,9 +65,12 @@ internal sealed class LightNode : IDisposable
     /// <summary>Hands on what the server says until the run is over.</summary>
     public async Task ListenAsync(Func<ServerMessage, Task> take)
     {
+        ImmutableArray<NodeId> parties = [];
         while (await NextAsync() is { } frame)
         {
-            var message = ServerFrames.FromWire(frame, Run, (_, _, _) => true);
+            if (frame.IsKeepAlive()) continue;
+            var message = ServerFrames.FromWire(frame, Run, parties, (_, _, _) => true);
+            parties = message is ServerMessage.RoundOpened opened ? opened.Spec.Participants : parties;
             await take(message);
             if (message is ServerMessage.RunFinished) return;
         }

@@ -25,11 +25,9 @@ internal sealed class KeySetupRun : IDisposable
     }
 
     /// <summary>Every node, leaders too, agrees a key with every leader. All on one thread, while the process does nothing else.</summary>
-    /// <param name="hybrid">Whether to use ML-KEM in addition to ECDH.</param>
-    /// <param name="besides">Extra work per pair, included in the timing.</param>
-    public KeySetupCost Measure(bool hybrid = true, Action? besides = null)
+    public KeySetupCost Measure()
     {
-        Array.ForEach(_nodes, n => n.Begin(_leaders, _trust, hybrid));
+        Array.ForEach(_nodes, n => n.Begin(_leaders, _trust));
         var (leaders, parties) = (TimeSpan.Zero, TimeSpan.Zero);
         var since = Environment.CpuUsage.TotalTime;
         SignedOffer[] offers = [.. _nodes.Take(_leaders.Seats.Length).Select(n => n.Offer(_leaders))];
@@ -40,10 +38,9 @@ internal sealed class KeySetupRun : IDisposable
             sent.Clear();
             foreach (var (leaderNode, offer) in _nodes.Zip(offers))
             {
-                var (answer, confirmation) = party.Answer(offer, hybrid);
-                besides?.Invoke();
+                var (answer, confirmation) = party.Answer(offer);
                 Add(ref parties);
-                var reply = leaderNode.Accept(answer, confirmation, hybrid);
+                var reply = leaderNode.Accept(answer, confirmation);
                 Add(ref leaders);
                 party.Confirm(leaderNode.Id, reply);
                 Add(ref parties);
@@ -78,13 +75,13 @@ internal sealed class KeySetupRun : IDisposable
         {
             var offering = _nodes[first];
             var alone = new LeaderSet(SetupNode.Run, SetupNode.Term, [offering.SeatIn(new Slot(0))]);
-            Array.ForEach(_nodes[first..], n => n.Begin(alone, _trust, hybrid: true));
+            Array.ForEach(_nodes[first..], n => n.Begin(alone, _trust));
             var since = Environment.CpuUsage.TotalTime;
             var offer = offering.Offer(alone);
             foreach (var peer in _nodes.Skip(first + 1))
             {
-                var (answer, confirmation) = peer.Answer(offer, hybrid: true);
-                peer.Confirm(offering.Id, offering.Accept(answer, confirmation, hybrid: true));
+                var (answer, confirmation) = peer.Answer(offer);
+                peer.Confirm(offering.Id, offering.Accept(answer, confirmation));
             }
 
             total += Environment.CpuUsage.TotalTime - since;

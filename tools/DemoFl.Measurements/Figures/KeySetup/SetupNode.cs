@@ -26,14 +26,10 @@ internal sealed class SetupNode(string name) : IDisposable
     public Seat SeatIn(Slot slot) => new(slot, Id, _incarnation, Term);
 
     /// <summary>Seats the leaders; there are no channels yet.</summary>
-    public void Begin(LeaderSet leaders, ITrustPolicy trust, bool hybrid)
+    public void Begin(LeaderSet leaders, ITrustPolicy trust)
     {
         Forget();
-        _channels = new NodeChannels(
-            new Keyring(name, _key, default, trust, TimeProvider.System) { KnowsHybrid = hybrid },
-            _incarnation,
-            Run
-        );
+        _channels = new NodeChannels(new Keyring(name, _key, default, trust, TimeProvider.System), _incarnation, Run);
         _channels.Seat(leaders, roundIsOpen: false);
     }
 
@@ -41,20 +37,20 @@ internal sealed class SetupNode(string name) : IDisposable
     public SignedOffer Offer(LeaderSet leaders) => Channels.Offer(leaders, leaders.SeatOf(Id)!.Slot, FirstRound);
 
     /// <summary>As a party: verifies an offer, answers it with a fresh key, and seals the first message.</summary>
-    public (SignedAnswer Answer, V1.PeerFrame Confirmation) Answer(SignedOffer offer, bool hybrid)
+    public (SignedAnswer Answer, V1.PeerFrame Confirmation) Answer(SignedOffer offer)
     {
         var (answer, objection) = Channels.Answer(offer);
         Require(objection);
-        return (answer!, Channels.SealToHolder(offer.Offer.Slot, SealedKind.Confirm, null, default, Word(hybrid))!.Value.Frame);
+        return (answer!, Channels.SealToHolder(offer.Offer.Slot, SealedKind.Confirm, null, default, Confirmation())!.Value.Frame);
     }
 
     /// <summary>As a leader: verifies an answer, decrypts its first message, and seals the reply.</summary>
-    public V1.PeerFrame Accept(SignedAnswer answer, V1.PeerFrame confirmation, bool hybrid)
+    public V1.PeerFrame Accept(SignedAnswer answer, V1.PeerFrame confirmation)
     {
         var party = answer.Answer.Party;
         Require(Channels.Accept(party, answer));
         Require(Channels.Open(party, confirmation.Sealed).Objection);
-        return Channels.SealToParty(party, SealedKind.Confirm, null, default, Word(hybrid))!.Value.Frame;
+        return Channels.SealToParty(party, SealedKind.Confirm, null, default, Confirmation())!.Value.Frame;
     }
 
     /// <summary>As a party: decrypts the reply, which confirms the key in both directions.</summary>
@@ -73,7 +69,7 @@ internal sealed class SetupNode(string name) : IDisposable
         _key.Dispose();
     }
 
-    private static byte[] Word(bool hybrid) => PeerContents.ToBytes(new PeerMessage.Confirm { IsClassical = !hybrid });
+    private static byte[] Confirmation() => PeerContents.ToBytes(new PeerMessage.Confirm());
 
     private static void Require(string? objection)
     {

@@ -87,14 +87,12 @@ public sealed class ArgumentCheckTests
     }
 
     [Fact]
-    public void Make_OnlyAJobWithDeclarations_HasThemInItsTermsAndNeedsNewNodes()
+    public void Make_OnlyAJobWithDeclarations_HasThemInItsTerms()
     {
         Relay.Job[] jobs = [JobOf(), JobOf(Formula), JobOf(Formula, new ParameterRule("y", ParameterKind.Unchecked))];
 
         Assert.DoesNotMatch("(?i)rules|checked", jobs[0].Description.Plan);
         Assert.Equal([false, true, false], jobs.Select(job => FunctionsRequest.Find(job.Description.Plan)!.HasOnlyCheckedArguments));
-        var needs = jobs.Select(job => NodeRequirement.AllOf(job).Any(needed => needed.Needs == Capabilities.ChecksArguments));
-        Assert.Equal([false, true, true], needs);
     }
 
     [Theory]
