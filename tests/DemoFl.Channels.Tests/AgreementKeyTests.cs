@@ -6,6 +6,8 @@ namespace DemoFl.Channels.Tests;
 
 public sealed class AgreementKeyTests
 {
+    private static readonly EncapsulatedSecret Kem = new();
+
     private static readonly BigInteger Prime =
         (BigInteger.One << 256) - (BigInteger.One << 224) + (BigInteger.One << 192) + (BigInteger.One << 96) - 1;
 
@@ -15,8 +17,8 @@ public sealed class AgreementKeyTests
         using AgreementKey offered = AgreementKey.Create();
         using AgreementKey answered = AgreementKey.Create();
         using var pair = new Pair(
-            offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7),
-            answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 7));
+            offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem),
+            answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 7, Kem));
         Assert.Equal(OpenFailure.None, pair.Party.Open(7, pair.Holder.Seal(7, "confirmed"), out byte[] plaintext));
         Assert.Equal(Pair.Text("confirmed"), plaintext);
         Assert.Equal(pair.Holder.Seed(7), pair.Party.Seed(7));
@@ -27,13 +29,13 @@ public sealed class AgreementKeyTests
     {
         using AgreementKey offered = AgreementKey.Create();
         using AgreementKey answered = AgreementKey.Create();
-        using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
+        using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
         SealedMessage message = holder.Seal(7, "m");
         for (int bit = 0; bit < 256; bit++)
         {
             byte[] other = [.. Pair.Transcript];
             other[bit / 8] ^= (byte)(1 << (bit % 8));
-            using PairChannel party = answered.Agree(offered.PublicKey.Span, other, ChannelRole.Party, 7);
+            using PairChannel party = answered.Agree(offered.PublicKey.Span, other, ChannelRole.Party, 7, Kem);
             Assert.Equal(OpenFailure.NotAuthentic, party.Open(7, message, out _));
             Assert.NotEqual(holder.Seed(7), party.Seed(7));
         }
@@ -44,8 +46,8 @@ public sealed class AgreementKeyTests
     {
         using AgreementKey offered = AgreementKey.Create();
         using AgreementKey answered = AgreementKey.Create();
-        using PairChannel one = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
-        using PairChannel other = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
+        using PairChannel one = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
+        using PairChannel other = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
         Assert.Equal(OpenFailure.NotAuthentic, other.Open(7, one.Seal(7, "m"), out _));
     }
 
@@ -54,8 +56,8 @@ public sealed class AgreementKeyTests
     {
         using AgreementKey offered = AgreementKey.Create();
         using AgreementKey answered = AgreementKey.Create();
-        using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
-        using PairChannel party = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 8);
+        using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
+        using PairChannel party = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 8, Kem);
         Assert.Equal(OpenFailure.NotAuthentic, party.Open(8, holder.Seal(7, "m"), out _));
         Assert.Equal(OpenFailure.NotAuthentic, party.Open(8, holder.Seal(8, "m"), out _));
     }
@@ -127,9 +129,11 @@ public sealed class AgreementKeyTests
     {
         using AgreementKey key = AgreementKey.Create();
         using AgreementKey peer = AgreementKey.Create();
-        Assert.Throws<ArgumentException>("transcriptHash", () => key.Agree(peer.PublicKey.Span, new byte[31], ChannelRole.Holder, 1));
-        Assert.Throws<ArgumentException>("transcriptHash", () => key.Agree(peer.PublicKey.Span, [], ChannelRole.Holder, 1));
-        Assert.Throws<ArgumentOutOfRangeException>("role", () => key.Agree(peer.PublicKey.Span, Pair.Transcript, (ChannelRole)2, 1));
+        Assert.Throws<ArgumentException>(
+            "transcriptHash", () => key.Agree(peer.PublicKey.Span, new byte[31], ChannelRole.Holder, 1, Kem));
+        Assert.Throws<ArgumentException>("transcriptHash", () => key.Agree(peer.PublicKey.Span, [], ChannelRole.Holder, 1, Kem));
+        Assert.Throws<ArgumentOutOfRangeException>(
+            "role", () => key.Agree(peer.PublicKey.Span, Pair.Transcript, (ChannelRole)2, 1, Kem));
     }
 
     [Fact]
@@ -139,8 +143,8 @@ public sealed class AgreementKeyTests
         byte[][] seeds = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => Task.Run(() =>
         {
             using AgreementKey answered = AgreementKey.Create();
-            using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
-            using PairChannel party = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 7);
+            using PairChannel holder = offered.Agree(answered.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
+            using PairChannel party = answered.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 7, Kem);
             Assert.Equal(holder.Seed(7), party.Seed(7));
             return holder.Seed(7);
         })));
@@ -152,7 +156,7 @@ public sealed class AgreementKeyTests
     {
         AgreementKey key = AgreementKey.Create();
         using AgreementKey peer = AgreementKey.Create();
-        using PairChannel channel = key.Agree(peer.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7);
+        using PairChannel channel = key.Agree(peer.PublicKey.Span, Pair.Transcript, ChannelRole.Holder, 7, Kem);
         key.Dispose();
         Assert.Equal(1UL, channel.Seal(7, "m").Sequence);
         Assert.Throws<ObjectDisposedException>(() => Agree(key, peer.PublicKey.ToArray()));
@@ -164,7 +168,7 @@ public sealed class AgreementKeyTests
         isPlatforms ? new(new PlatformCurveKey(ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256))) : AgreementKey.Create();
 
     private static void Agree(AgreementKey key, byte[] peer) =>
-        key.Agree(peer, Pair.Transcript, ChannelRole.Holder, 1).Dispose();
+        key.Agree(peer, Pair.Transcript, ChannelRole.Holder, 1, Kem).Dispose();
 
     private static byte[] Coordinate(BigInteger value)
     {

@@ -74,9 +74,11 @@ public sealed class ChannelVectorTests
     {
         using AgreementKey holder = Key("holder");
         using AgreementKey party = Key("party");
+        using var kem = new EncapsulatedSecret();
+        _vector["secret"][^EncapsulatedSecret.Size..].CopyTo(kem.Bytes);
         return new Pair(
-            holder.Agree(_vector["party_public"], _vector["transcript"], ChannelRole.Holder, FirstRound),
-            party.Agree(_vector["holder_public"], _vector["transcript"], ChannelRole.Party, FirstRound));
+            holder.Agree(_vector["party_public"], _vector["transcript"], ChannelRole.Holder, FirstRound, kem),
+            party.Agree(_vector["holder_public"], _vector["transcript"], ChannelRole.Party, FirstRound, kem));
     }
 
     private AgreementKey Key(string owner)

@@ -104,7 +104,7 @@ public sealed class EncapsulationTests
 
     /// <summary>ECDH alone is not enough: with a different or missing ML-KEM secret, the two ends derive different keys.</summary>
     [Fact]
-    public void Agree_WithAnotherEncapsulatedSecretOrNone_SharesNoKey()
+    public void Agree_WithAnotherEncapsulatedSecret_SharesNoKey()
     {
         using AgreementKey offered = AgreementKey.Create(),
             answered = AgreementKey.Create(),
@@ -118,10 +118,9 @@ public sealed class EncapsulationTests
 
         Assert.Equal(OpenFailure.None, Opened(answered, secret));
         Assert.Equal(OpenFailure.NotAuthentic, Opened(answered, other));
-        Assert.Equal(OpenFailure.NotAuthentic, Opened(answered, null));
         Assert.Equal(OpenFailure.NotAuthentic, Opened(third, secret));
 
-        OpenFailure Opened(AgreementKey key, EncapsulatedSecret? encapsulated)
+        OpenFailure Opened(AgreementKey key, EncapsulatedSecret encapsulated)
         {
             using var party = key.Agree(offered.PublicKey.Span, Pair.Transcript, ChannelRole.Party, 7, encapsulated);
             return party.Open(7, sealedByHolder, out _);

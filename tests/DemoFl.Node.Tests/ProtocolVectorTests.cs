@@ -13,10 +13,10 @@ namespace DemoFl.Node.Tests;
 public sealed class ProtocolVectorTests
 {
     private const string Signer =
-        "3059301306072a8648ce3d020106082a8648ce3d030107034200046c415c110f50972e6bc612440c0edb25093fca186f7ee00588e00a308cd4b296eca8de337178cbc0f4ba2b106d61f4ffd6b6e50ffb2e6321f16b94dbe9bf54b9";
+        "3059301306072a8648ce3d020106082a8648ce3d030107034200049a02b1b84f855e89da9bb2799fff95e5f55427af72847980e0ecdee7e0bf159de5a91efeb5ea860aa7b24ac59bc8c5509eae76dda2d1c6efea83728ab2d39f6a";
 
     private const string Signed =
-        "0760209b6fbf343ae2e4a0f8720d4154af4376afcbe97e17b4cb99e3175ee9a7cafd3c52a7841c0e1dda284d994bd45dde8a21dd1524e3329c302b6864be3cc1";
+        "0939e2288609fbd4c1b1b607e20525188e896ac50c6903bab9244694b45078662ee3386886130519710c17093aa8887f5d4f1b1f27906be5fb3e7ad305631bb5";
 
     private static readonly JsonSerializerOptions Format = new() { WriteIndented = true };
     private static readonly RunId Run = new(new UInt128(0x0001020304050607, 0x08090a0b0c0d0e0f));
@@ -39,8 +39,14 @@ public sealed class ProtocolVectorTests
         Life,
         new Round(7),
         Enumerable.Repeat((byte)4, 65).ToArray()
-    );
-    private static readonly KeyAnswer Answer = new(Hash256.Of(Offer.Statement()), Nodes[2], Life, Enumerable.Repeat((byte)5, 65).ToArray());
+    )
+    {
+        EncapsulationKey = Enumerable.Repeat((byte)6, 1184).ToArray(),
+    };
+    private static readonly KeyAnswer Answer = new(Hash256.Of(Offer.Statement()), Nodes[2], Life, Enumerable.Repeat((byte)5, 65).ToArray())
+    {
+        Ciphertext = Enumerable.Repeat((byte)7, 1088).ToArray(),
+    };
     private static readonly Credentials Somebody = new("ada", Convert.FromHexString(Signer), default);
     private static readonly RoundSpec Spec = new(
         Run,
@@ -64,14 +70,30 @@ public sealed class ProtocolVectorTests
         3,
         TimeSpan.FromSeconds(120),
         TimeSpan.FromMilliseconds(1500)
-    );
+    )
+    {
+        Details = new RoundDetails(RoundPurpose.Update, Index: 8, Rounds: 20, Tensors: 2)
+        {
+            IsExact = true,
+            Limits = new([3, -2]),
+            Metrics = new(["dice"]),
+        },
+        HasChecksum = true,
+        Path = ReleasePath.Locked,
+    };
 
-    private static readonly RoundSpec OfTables = Spec with { Training = Spec.Training with { Table = Hash256.Of([11]) } };
+    private static readonly RoundSpec OfTables = Spec with
+    {
+        Training = Spec.Training with { Table = Hash256.Of([11]) },
+        HasFixedParties = true,
+        CodeTerms = Hash256.Of([12]),
+    };
 
     private static readonly RoundSpec Compressed = Spec with
     {
         Encoding = Spec.Encoding with { RingBits = 8, IsRotated = true },
         Training = Spec.Training with { Dimension = 11 },
+        Details = new RoundDetails(RoundPurpose.Update, Index: 8, Rounds: 20, Tensors: 2),
     };
 
     private static readonly SubjectOrder Question = new(
@@ -83,7 +105,11 @@ public sealed class ProtocolVectorTests
         3,
         TimeSpan.FromSeconds(120),
         TimeSpan.FromSeconds(30)
-    );
+    )
+    {
+        HasChecksum = true,
+        Path = ReleasePath.Locked,
+    };
 
     private static readonly SubjectOrder Noised = Question with
     {
@@ -109,7 +135,7 @@ public sealed class ProtocolVectorTests
 
     private static Dictionary<string, object> Vectors()
     {
-        byte[] join = new JoinStatement(1, Run, Hash256.Of([1]), default, Nodes[0], Life).Statement();
+        byte[] join = new JoinStatement(JoinStatement.CurrentVersion, Run, Hash256.Of([1]), default, Nodes[0], Life).Statement();
         Assert.True(Signature.Verify(Convert.FromHexString(Signer), JoinStatement.Domain, join, Convert.FromHexString(Signed)));
         return new Dictionary<string, object>
         {
@@ -135,7 +161,6 @@ public sealed class ProtocolVectorTests
                 signature = Signed.ToLowerInvariant(),
             },
             ["channel"] = Sealed(),
-            ["hybrid"] = Hybrid(),
             ["mask"] = Masked(),
             ["encoding"] = Encoded(),
             ["rotated"] = Rotated(),
@@ -168,10 +193,10 @@ public sealed class ProtocolVectorTests
 
     private static object Sealed()
     {
-        var secret = Hash256.Of([30]);
+        byte[] secret = [.. Hash256.Of([30]).ToArray(), .. Hash256.Of([31]).ToArray()];
         var transcript = KeyAnswer.Transcript(Offer, Answer);
-        using var party = new PairChannel(secret.ToArray(), transcript.ToArray(), ChannelRole.Party, firstRound: 7);
-        using var holder = new PairChannel(secret.ToArray(), transcript.ToArray(), ChannelRole.Holder, firstRound: 7);
+        using var party = new PairChannel(secret, transcript.ToArray(), ChannelRole.Party, firstRound: 7);
+        using var holder = new PairChannel(secret, transcript.ToArray(), ChannelRole.Holder, firstRound: 7);
         byte[] place = new SealContext(
             Run,
             default,
@@ -187,7 +212,7 @@ public sealed class ProtocolVectorTests
         holder.DeriveSeed(9, mask, seed);
         return new
         {
-            secret = Hex(secret.ToArray()),
+            secret = Hex(secret),
             transcript = Hex(transcript.ToArray()),
             first_round = 7,
             round = 9,
@@ -197,30 +222,6 @@ public sealed class ProtocolVectorTests
             holder_seals_first = Hex(holder.Seal(9, place, [0, 255]).Ciphertext),
             mask_place = Hex(mask),
             seed = Hex(seed),
-        };
-    }
-
-    /// <summary>The same offer and answer under the hybrid suite, and the first chain key that comes of them.</summary>
-    private static object Hybrid()
-    {
-        var offer = Offer with { EncapsulationKey = Enumerable.Repeat((byte)6, 1184).ToArray() };
-        var answer = Answer with
-        {
-            OfferHash = Hash256.Of(offer.HybridStatement()),
-            Ciphertext = Enumerable.Repeat((byte)7, 1088).ToArray(),
-        };
-        byte[] secrets = [.. Hash256.Of([30]).ToArray(), .. Hash256.Of([31]).ToArray()];
-        var transcript = KeyAnswer.Transcript(offer, answer);
-        var chainKey = new byte[32];
-        KeySchedule.Root(secrets, transcript.ToArray(), 7, chainKey);
-        return new
-        {
-            offer = Of("KeyOffer", Records.ToWire(new SignedOffer(offer, Somebody, default)), offer.HybridStatement()),
-            answer = Of("KeyAnswer", Records.ToWire(new SignedAnswer(answer, Somebody, default)), answer.Statement()),
-            secrets = Hex(secrets),
-            transcript = Hex(transcript.ToArray()),
-            first_round = 7,
-            chain_key = Hex(chainKey),
         };
     }
 

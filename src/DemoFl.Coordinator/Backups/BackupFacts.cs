@@ -11,7 +11,7 @@ namespace DemoFl.Relay.Backups;
 public sealed record BackupFacts(
     RunId Run, Term Term, Round Round, int CommittedRounds, Hash256 Model, IReadOnlyList<(string Name, long Bytes)> Files)
 {
-    /// <summary>The files of a restored backup that were damaged before it was made. Earlier releases did not check them.</summary>
+    /// <summary>The files of a restored backup that were damaged before it was made.</summary>
     internal IReadOnlyList<string> Damaged { get; init; } = [];
 
     internal static BackupFacts Of(RunImage image) => new(

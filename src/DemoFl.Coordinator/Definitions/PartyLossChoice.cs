@@ -23,7 +23,7 @@ internal static class PartyLossChoice
             return stored.IsFixed ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;
         }
 
-        // Commits without a record are an earlier release's. Such a run keeps its draws, and waits no more than it did.
+        // A run with commits and without a record keeps its draws, and waits no more than it did.
         if (progress.CommittedRounds > 0)
         {
             return job.Definition.HasWeights && job.Rules.Fraction == 1 ? PartyLossPolicy.Continue : null;

@@ -84,10 +84,6 @@ internal abstract class RunDefinition
     /// <summary>Writes a checkpoint durably, with the metadata if its format has any.</summary>
     public abstract void WriteState(string path, ModelSnapshot state, IReadOnlyDictionary<string, string> metadata);
 
-    /// <summary>Likewise, but in a format that a cluster's server of release 7 need not be able to read.</summary>
-    public virtual void WriteStandaloneState(string path, ModelSnapshot state, IReadOnlyDictionary<string, string> metadata) =>
-        WriteState(path, state, metadata);
-
     /// <exception cref="InvalidDataException">The file is missing, damaged, or another job's; the message names it.</exception>
     public abstract ModelSnapshot ReadState(string path);
 }

@@ -114,9 +114,6 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
     }
 
     public override void WriteState(string path, ModelSnapshot state, IReadOnlyDictionary<string, string> metadata) =>
-        CheckpointFile.Write(path, job.Parameters, () => state.Parameters, metadata);
-
-    public override void WriteStandaloneState(string path, ModelSnapshot state, IReadOnlyDictionary<string, string> metadata) =>
         CheckpointFile.WriteModel(path, job.Parameters, state.Blob, metadata);
 
     public override ModelSnapshot ReadState(string path) => new(StateFiles.ReadTensors(path, job.Parameters, "the job's model"));

@@ -87,7 +87,7 @@ public sealed record RunReport
     internal IReadOnlyList<Diagnostic> Diagnostics =>
         IsUncoded ? [.. Findings, .. Dropped.Select(row => GeneralCodes.OfText(row.Describe()))] : Written;
 
-    /// <summary>The texts of the warnings, apart from those of dropped parties. Earlier releases read only these.</summary>
+    /// <summary>The texts of the warnings, apart from those of dropped parties.</summary>
     [JsonInclude]
     [JsonPropertyName("notices")]
     internal IReadOnlyList<string> Notices => [.. Findings.WarningTexts()];
@@ -119,7 +119,7 @@ public sealed record RunReport
     /// <summary>The report without the diagnostics of a code that no longer holds.</summary>
     internal RunReport Without(DiagnosticCode code) => this with { Findings = [.. Findings.Where(diagnostic => !diagnostic.Is(code))] };
 
-    /// <summary>Reads a report of this or an earlier release; null where there is no such file.</summary>
+    /// <summary>Reads a report; null where there is no such file.</summary>
     /// <exception cref="InvalidDataException">The file is not a run report.</exception>
     public static RunReport? Read(string path)
     {
@@ -177,7 +177,7 @@ public sealed record RunReport
         DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(json + "\n")));
     }
 
-    /// <summary>The sources of <see cref="Findings"/>. An earlier release wrote only the texts.</summary>
+    /// <summary>The sources of <see cref="Findings"/>. Texts without records get the general code.</summary>
     private sealed record StoredLists(
         [property: JsonPropertyName(DiagnosticJson.ListField)] Diagnostic?[]? Records,
         [property: JsonPropertyName("notices")] string?[]? Texts

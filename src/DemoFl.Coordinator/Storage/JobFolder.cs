@@ -29,7 +29,7 @@ internal static partial class JobFolder
     /// <summary>Whether the job is a query that has failed. Its sums can hold the small counts for which it was refused.</summary>
     public static bool DiscardsSums(JobEntry? job) => job is { State: JobState.Failed, HasModel: false, IsDriven: false };
 
-    /// <summary>The inputs and results in a job's record. Release 3 also listed the state of a failed query.</summary>
+    /// <summary>The inputs and results in a job's record. The state of a failed query is none, even if the record lists it.</summary>
     public static IEnumerable<JobFileInfo> Listed(JobEntry? job) =>
         job?.Inputs.Concat(job.Results).Where(file => IsPublished(file.Name) || !DiscardsSums(job)) ?? [];
 

@@ -4,7 +4,7 @@ using Google.Protobuf;
 
 namespace DemoFl.Coordinator.Storage;
 
-/// <summary>The content of <c>job.json</c>. Records of earlier releases have no checksum, and gain one at their next change.</summary>
+/// <summary>The content of <c>job.json</c>. A record without a checksum gains one at its next change.</summary>
 internal static class JobRecordFile
 {
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithIndentation());

@@ -5,7 +5,7 @@ namespace DemoFl.Coordinator.Storage;
 
 /// <summary>
 /// Discards a failed query's sums in a replicated run, by committing its first state as a round without parties. The log then needs no
-/// earlier state, so each member deletes those when it learns of the commit. Earlier releases follow it like any other commit.
+/// earlier state, so each member deletes those when it learns of the commit.
 /// </summary>
 internal static class Rewind
 {

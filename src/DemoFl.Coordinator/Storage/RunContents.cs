@@ -51,14 +51,6 @@ public sealed class RunContents
         return name;
     }
 
-    /// <summary>Likewise for a server outside a cluster, whose files no server of an earlier release fetches.</summary>
-    internal string SaveStandalone(ulong round, ModelSnapshot state)
-    {
-        string name = CheckpointSeries.NameOf(round, _extension);
-        _job.Definition.WriteStandaloneState(_states.PathOf(name), state, StateFiles.MetadataOf(_job, round));
-        return name;
-    }
-
     /// <summary>Saves the server optimiser's state durably and returns the file name.</summary>
     public string Save(ulong round, Moments moments)
     {

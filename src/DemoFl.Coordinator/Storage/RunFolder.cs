@@ -169,7 +169,7 @@ public sealed class RunFolder : IDisposable
     /// <summary>Likewise, and the commit also waits for other work.</summary>
     internal void Commit(RoundCommittedRecord record, ModelSnapshot model, Moments? moments, Task before)
     {
-        record.Checkpoint = _contents.SaveStandalone(record.Round, model);
+        record.Checkpoint = _contents.Save(record.Round, model);
         if (moments is not null)
         {
             (record.Moments, record.MomentsHash) = (_contents.Save(record.Round, moments), Field.Of(moments.Hash));

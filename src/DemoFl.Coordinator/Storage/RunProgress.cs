@@ -112,7 +112,7 @@ public sealed record RunProgress(
         };
     }
 
-    /// <summary>A closing that can be taken up, as far as its record goes; one of an earlier program's cannot, and says less.</summary>
+    /// <summary>A closing that can be taken up, as far as its record goes; one without its request cannot.</summary>
     private static V1.RoundClosing Sound(V1.RoundClosing closing)
     {
         if (SubjectOrders.In(closing) is not null && closing.Leaders is { } leaders)

@@ -280,22 +280,11 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             )
             : null;
 
-    /// <summary>
-    /// A release 2 leader that has not allowed the task releases its share. A leader that is also a party has allowed it, or else the
-    /// round has no sum; so at least its share stays secret.
-    /// </summary>
-    private PartyRefusal? OutsideLeaders(RoundOrder order, LeaderSet? leaders)
+    private static PartyRefusal? OutsideLeaders(RoundOrder order, LeaderSet? leaders)
     {
-        if (Declarations.Of(order).PartiesLead && leaders?.Seats.All(seat => order.Participants.Contains(seat.Holder)) != true)
-        {
-            const string Outsider = "a leader is not a party of this coopetitive job; stop the nodes that are not parties";
-            return new PartyRefusal(Outsider, Outsider);
-        }
-
-        const string Reason =
-            "no leader is a party of this coopetitive job; stop the nodes that are not parties, or list them as leaders in the policy";
-        bool isSafe = _rules.Policy.Leaders is not null || leaders?.Seats.Any(seat => order.Participants.Contains(seat.Holder)) == true;
-        return isSafe ? null : new PartyRefusal(Reason, Reason);
+        const string Outsider = "a leader is not a party of this coopetitive job; stop the nodes that are not parties";
+        bool areParties = leaders?.Seats.All(seat => order.Participants.Contains(seat.Holder)) == true;
+        return areParties ? null : new PartyRefusal(Outsider, Outsider);
     }
 
     /// <summary>The node's state machine checks these floors again in every round.</summary>

@@ -30,7 +30,7 @@ public sealed record OwnerPolicy
     /// <summary>Nodes whose leading is accepted, by roster name or id (64 hex digits); this node itself always is.</summary>
     public IReadOnlyList<string>? Leaders { get; init; }
 
-    /// <summary>Whether pair keys must come from ML-KEM, too: nodes of the first release, which know P-256 alone, then get none of this node.</summary>
+    /// <summary>The key <c>hybrid-keys</c>, which has no effect.</summary>
     public bool HybridKeys { get; init; }
 
     /// <summary>The smallest N_l.</summary>
@@ -87,7 +87,7 @@ public sealed record OwnerPolicy
     /// <summary>Whether the site's own figures may be released; null to ask the owner each time.</summary>
     internal bool? BySite { get; init; }
 
-    /// <summary>Whether rounds must sign the terms of a job's training code; null to exempt approvals of release 7 or before.</summary>
+    /// <summary>The key <c>signed-code</c>, which has no effect.</summary>
     internal bool? SignedCode { get; init; }
 
     /// <summary>Whether study plans may be brought before the owner.</summary>
@@ -210,8 +210,8 @@ public sealed record OwnerPolicy
                 "the job's level is audited, and the dataset's is strict; put `level: audited` into the policy to accept that",
                 "leave level out, or set an epsilon instead, or have the owner set level audited"),
             ({ } named, Protection.Release2) => (
-                $"the job uses rounds of release 2, which lack the rules of level {named.Name()}; leave level out to accept them",
-                "start a new job with a schema on an upgraded server"),
+                $"the job standardises columns without the rules of level {named.Name()}; leave level out to accept that",
+                "start a new job with a schema instead of standardize"),
             _ => default((string?, string?)),
         };
         if (reason is not null)

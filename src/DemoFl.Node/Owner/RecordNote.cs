@@ -84,7 +84,7 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
 
     /// <summary>
     /// The party's vector, masked, or as it is in the plain layout, with the hash of the model or request that it answers. The vector
-    /// itself is not hashed. That field stays, empty, for programs that read the log of an earlier release.
+    /// itself is not hashed. Its field is empty.
     /// </summary>
     public static RecordNote Vector(RoundOrder spec, string to, long byteLength) => new(
         spec.Round == default ? LogKind.Calibration : LogKind.Vector,

@@ -43,16 +43,17 @@ holder = ec.derive_private_key(int(HOLDER, 16), ec.SECP256R1())
 party = ec.derive_private_key(int(PARTY, 16), ec.SECP256R1())
 secret = holder.exchange(ec.ECDH(), party.public_key())
 assert secret.hex().upper() == SHARED
+secret += hashlib.sha256(b"the secret of ML-KEM").digest()
 
 transcript = hashlib.sha256(b"offer and answer").digest()
 first_round = 7
 root = hmac.new(transcript, secret, hashlib.sha256).digest()
-chain7 = expand(root, b"root" + u64(first_round))
+chain7 = expand(root, b"root" + u64(first_round) + b"P256-MLKEM768-HKDF-SHA256-AES256GCM")
 chain8 = expand(chain7, b"step")
 chain9 = expand(chain8, b"step")
 context, plaintext, info = b"run/term/round/slot", b"nonce of the announcement", b"run/round/slot/nonce"
 
-print("# Written by channel.py. The private keys and the secret are those of RFC 5903, section 8.1.")
+print("# Written by channel.py. The private keys and the ECDH secret are those of RFC 5903, section 8.1.")
 for name, value in {
     "holder_private": bytes.fromhex(HOLDER),
     "holder_public": point(holder),

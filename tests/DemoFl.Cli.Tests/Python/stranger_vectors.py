@@ -36,13 +36,16 @@ for holds, name in ((False, "party_seals_first"), (True, "holder_seals_first")):
     assert channel.seed(pair["round"], pair["mask_place"]) == pair["seed"], "seed"
 
 mask = vectors["mask"]
-masked = Vector(mask["ring_bits"], [0] * mask["zeros"])
+masked = Vector(mask["ring_bits"], [0] * mask["zeros"], [0] * 5)
 masked.add(bytes.fromhex(mask["seed"]), -1)
 assert tuple(part.hex() for part in masked.packed()) == (mask["masked"], mask["lanes"]), "mask"
 
 told = vectors["encoding"]
-rules = node.message("EncodingRules", ring_bits=told["ring_bits"], clip=told["clip"], max_sample_count=told["max_sample_count"])
-words, clipped = stranger.encode(told["delta"], told["samples"], rules, told["parties"], lambda: told["rounding"])
+units = 2 ** (told["ring_bits"] - math.ceil(math.log2(told["parties"])) - 1) - 1
+weighted = [value * told["samples"] / told["max_sample_count"] for value in told["delta"]]
+clipped = sum(abs(value) > told["clip"] for value in weighted)
+scaled = [max(-told["clip"], min(told["clip"], value)) * units / told["clip"] for value in weighted]
+words = [math.floor(value) + (told["rounding"] < value - math.floor(value)) for value in scaled]
 assert (struct.pack(f"<{len(words)}i", *words).hex(), clipped) == (told["words"], told["clipped"]), "encoding"
 
 told = vectors["rotated"]

@@ -26,7 +26,7 @@ internal sealed class Alliance : IAsyncDisposable
         Members =
         [
             .. Enumerable.Range(0, institutions).Select(i =>
-                new Member(() => Settings(i, trainer(i)), job(i), _log)),
+                new Member(() => Settings(i, trainer(i)), DemoFl.Tests.Rules.Detailed(job(i)), _log)),
         ];
     }
 

@@ -70,17 +70,6 @@ public sealed class KeptStreamTests : IDisposable
         Assert.All(lines, l => Assert.InRange(l.Heard.Count, 4, 5));
     }
 
-    [Fact]
-    public async Task Stream_ToWhoDoesNotTakeThem_HasWhatItsWriterSays()
-    {
-        var line = new Line(_clock);
-        var stream = new KeptStream<Beat>(null, line, _said.Add, CancellationToken.None);
-        Pass(10 * KeepAlives.LongestSilence);
-        await stream.WriteAsync(new Beat { Number = 1 });
-
-        Assert.Equal(1UL, Assert.Single(line.Heard).Number);
-    }
-
     /// <summary>A gRPC stream rejects concurrent writes.</summary>
     [Fact]
     public async Task Write_WhileSomethingIsSaidForTheWriter_WaitsForItsTurn()

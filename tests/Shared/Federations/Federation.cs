@@ -39,7 +39,7 @@ internal sealed class Federation : RunningServer
         LogLevel level = LogLevel.Information
     )
     {
-        var federation = new Federation(new TemporaryFolder(), job, level);
+        var federation = new Federation(new TemporaryFolder(), Rules.Detailed(job), level);
         await federation.StartServerAsync(s => (with ?? (same => same))(s with { Port = ReservedPorts.ForRestarts() }));
         return federation;
     }

@@ -29,6 +29,15 @@ internal static class Rules
     {
         model ??= Model;
         var training = rules.Training with { Model = model.Name, Dimension = model.Layout.Length };
-        return Job.Of($"model={model.Name} layout={rules.Layout}", model, 1, rules with { Training = training }, heldOut);
+        return Detailed(Job.Of($"model={model.Name} layout={rules.Layout}", model, 1, rules with { Training = training }, heldOut));
+    }
+
+    /// <summary>Gives a training job without options those of clipped averaging, because nodes refuse rounds without details.</summary>
+    public static Job Detailed(Job job)
+    {
+        var clipped = new TrainingOptions(job.Parameters.Tensors.Count) { IsExact = false };
+        return job is { Subject: null, Rules: { Options: null, Noise: null } }
+            ? job with { Rules = job.Rules with { Options = clipped } }
+            : job;
     }
 }

@@ -39,6 +39,13 @@ internal static class LocalFederation
             rounds
         );
 
+    /// <summary>Gives a job without options those of clipped averaging, because nodes refuse rounds without details.</summary>
+    public static Job Detailed(Job job)
+    {
+        var clipped = new TrainingOptions(job.Parameters.Tensors.Count) { IsExact = false };
+        return job with { Rules = job.Rules with { Options = job.Rules.Options ?? clipped } };
+    }
+
     /// <summary>Runs a job to its end, one node a trainer.</summary>
     /// <param name="job">The job.</param>
     /// <param name="trainers">By the nodes' names.</param>
@@ -62,7 +69,7 @@ internal static class LocalFederation
                 Trust = new FirstUseTrust(),
                 Folder = Path.Combine(folder, "run"),
             };
-            await using var server = await Server.StartAsync(settings, job, watch, _ => { });
+            await using var server = await Server.StartAsync(settings, Detailed(job), watch, _ => { });
             Task[] nodes = [.. trainers.Select(t => NodeAsync(t.Key, t.Value, server.Address, job.Rules.Layout, cancellation))];
             var (succeeded, reason) = await server.Completion.WaitAsync(cancellation);
             await Task.WhenAll(nodes);

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using DemoFl.Channels;
-using Org.BouncyCastle.Crypto.Kems;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Security;
 
@@ -39,11 +38,9 @@ internal sealed class BareKeys : IDisposable
             throw new InvalidDataException("A signature is none.");
 
         using var fresh = AgreementKey.Create();
-        fresh.Agree(_offered.PublicKey.Span, Word.AsSpan(0, AgreementKey.TranscriptHashSize), ChannelRole.Party, firstRound: 1).Dispose();
-
-        var encapsulator = new MLKemEncapsulator(MLKemParameters.ml_kem_768);
-        encapsulator.Init(MLKemPublicKeyParameters.FromEncoding(MLKemParameters.ml_kem_768, _encapsulation));
-        encapsulator.Encapsulate(new byte[encapsulator.EncapsulationLength], new byte[encapsulator.SecretLength]);
+        using var secret = EncapsulatedSecret.Encapsulate(_encapsulation).Secret;
+        var transcript = Word.AsSpan(0, AgreementKey.TranscriptHashSize);
+        fresh.Agree(_offered.PublicKey.Span, transcript, ChannelRole.Party, firstRound: 1, secret).Dispose();
         _own.SignData(Word, HashAlgorithmName.SHA256);
     }
 

@@ -16,9 +16,11 @@ internal sealed class SealedVector : IDisposable
     public SealedVector()
     {
         using AgreementKey party = AgreementKey.Create(), leader = AgreementKey.Create();
+        using var kem = DecapsulationKey.Create();
+        using var secret = EncapsulatedSecret.Encapsulate(kem.EncapsulationKey.Span).Secret;
         byte[] transcript = new byte[AgreementKey.TranscriptHashSize];
-        _party = party.Agree(leader.PublicKey.Span, transcript, ChannelRole.Party, Round);
-        _leader = leader.Agree(party.PublicKey.Span, transcript, ChannelRole.Holder, Round);
+        _party = party.Agree(leader.PublicKey.Span, transcript, ChannelRole.Party, Round, secret);
+        _leader = leader.Agree(party.PublicKey.Span, transcript, ChannelRole.Holder, Round, secret);
     }
 
     /// <summary>Seals each piece and opens it.</summary>

@@ -102,7 +102,7 @@ internal sealed class QuietAlliance : IAsyncDisposable
         {
             Leaders = Leaders, Election = ElectionMode.Voted, ElectionWindow = Window, Layout = Layout.Rotating, Care = Care,
         };
-        return Job.Of("elections", model, seed: 1, rules);
+        return LocalFederation.Detailed(Job.Of("elections", model, seed: 1, rules));
     }
 
     private sealed class Watcher(QuietAlliance alliance, int institution) : IInstitutionObserver
