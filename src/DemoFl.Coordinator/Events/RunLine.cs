@@ -17,7 +17,7 @@ internal abstract partial record RunLine : EventLine
     /// <summary>Reads a line; null if it is not an event.</summary>
     public static RunLine? Parse(string line) => Split(line) is var (kind, fields) ? Read(kind, fields) : null;
 
-    /// <summary>Reads an event of any release. Unknown fields are ignored, and missing ones have their default.</summary>
+    /// <summary>Reads an event. Unknown fields are ignored, and missing ones have their default.</summary>
     public static RunLine Read(string kind, JsonObject fields)
     {
         var json = RunLineJson.Default;

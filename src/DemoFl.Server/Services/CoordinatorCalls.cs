@@ -19,34 +19,17 @@ internal sealed class CoordinatorCalls(
     TimeProvider clock
 ) : V1.Coordinator.CoordinatorBase
 {
-    /// <summary>The wait for a join request while there is no run. A node sends it with its call.</summary>
-    private static readonly TimeSpan RequestPatience = TimeSpan.FromMilliseconds(500);
-
     private CoordinatorService Run => current.Require().Coordinator;
 
     /// <summary>Binds the service; the gRPC host finds this method by its signature.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Coordinator.CoordinatorBase? service) =>
         V1.Coordinator.BindService(new GuardedBinder(binder), service);
 
-    public override async Task Attend(
+    public override Task Attend(
         IAsyncStreamReader<NodeFrame> requestStream,
         IServerStreamWriter<ServerFrame> responseStream,
         ServerCallContext context
-    )
-    {
-        CoordinatorService run;
-        try
-        {
-            run = current.RequireJoinable().Coordinator;
-        }
-        catch (RpcException)
-        {
-            await RequireVersionAsync(requestStream, context);
-            throw;
-        }
-
-        await run.Attend(requestStream, responseStream, context);
-    }
+    ) => current.RequireJoinable().Coordinator.Attend(requestStream, responseStream, context);
 
     public override Task StandBy(
         IAsyncStreamReader<NodeFrame> requestStream,
@@ -95,17 +78,5 @@ internal sealed class CoordinatorCalls(
         status.Outdated.Add(current.Presence.Versions.Outdated.Where(name => current.Attendance?.Excludes(name) != true));
         StatusDiagnostics.Add(status, warnings.List());
         return Task.FromResult(status);
-    }
-
-    /// <summary>Spares a node of another version the wait for a run that would refuse it.</summary>
-    private async Task RequireVersionAsync(IAsyncStreamReader<NodeFrame> requests, ServerCallContext context)
-    {
-        // Cancelling the read would reset the stream, and lose the status.
-        var reading = Answer.ReadingAsync(context, () => requests.MoveNext(context.CancellationToken));
-        await ((Task)reading).WaitAsync(RequestPatience, context.CancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (reading.IsCompletedSuccessfully && await reading && requests.Current.Join is { } request)
-        {
-            current.Presence.Versions.Require(request);
-        }
     }
 }

@@ -110,22 +110,6 @@ public sealed class LostDiskTests
         Assert.True(alliance.Emptied(follower).After(1).Without(follower).With(follower)[follower].Counts);
     }
 
-    /// <summary>It would not understand the entry, and may be needed for a majority.</summary>
-    [Fact]
-    public void Emptied_AnotherMemberIsOfRelease1_IsNotAdmitted()
-    {
-        var institution = new InstitutionUnderTest(progress: InstitutionUnderTest.Disk([1]));
-        institution.Win();
-        institution.Acknowledge(1, 2);
-        var learned = new ConsensusMessage.Learned(institution.Machine.Ballot, 2) { Speaker = new DiskId(7) };
-        institution.Hear(2, learned);
-        Assert.Equal(2, institution.Machine.Last.Index);
-
-        institution.Hear(1, new ConsensusMessage.AppendReply(institution.Machine.Ballot, true, 2) { Speaker = new DiskId(6) });
-        institution.Hear(2, learned);
-        Assert.Equal(3, institution.Machine.Last.Index);
-    }
-
     [Fact]
     public void Propose_AdmissionOfADisk_IsTheMachinesOwn() =>
         Assert.Throws<ArgumentException>(() => new InstitutionUnderTest().Propose(new Agreement.DiskAdmitted(Some.Node(1), new DiskId(1))));

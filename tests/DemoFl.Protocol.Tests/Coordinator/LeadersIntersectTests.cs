@@ -54,6 +54,6 @@ public class LeadersIntersectTests
         var round = new ReorganisationUnderTest(RoundStage.Agreeing, Rules);
         round.Replace();
         var asked = round.Reseal(0, 2, 3, 4, 5).Messages<ServerMessage.HoldingsAsked>().First();
-        Assert.Equal((new Attempt(2), true), (asked.Attempt, asked.ByLeaders));
+        Assert.Equal((new Attempt(3), true), (asked.Attempt, asked.ByLeaders));
     }
 }

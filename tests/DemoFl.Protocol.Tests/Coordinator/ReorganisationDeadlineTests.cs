@@ -61,7 +61,7 @@ public class ReorganisationDeadlineTests
         round.Reseal(0, 2, 3);
         Assert.Equal(round.Coordinator.Now + TimeSpan.FromSeconds(30), round.Coordinator.Machine.NextDeadline);
         var effects = round.Coordinator.PassDeadline();
-        Assert.Equal(new Attempt(2), effects.Messages<ServerMessage.HoldingsAsked>().First().Attempt);
+        Assert.Equal(new Attempt(3), effects.Messages<ServerMessage.HoldingsAsked>().First().Attempt);
         Assert.Equal(3, effects.Reports<CoordinatorEvent.Resumed>().Resealed);
         Assert.Equal(round.Coordinator.Now + TimeSpan.FromSeconds(30), round.Coordinator.Machine.NextDeadline);
     }

@@ -132,7 +132,7 @@ public class ReorganisationTests
     private static Type[] Kinds(IEnumerable<CoordinatorEffect> effects) => [.. effects.Select(e => e switch
     {
         CoordinatorEffect.Journal j => j.Entry.GetType(),
-        CoordinatorEffect.Send s => s.Message.GetType(),
+        CoordinatorEffect.Send { Message: not ServerMessage.PartiesExpected } s => s.Message.GetType(),
         CoordinatorEffect.Broadcast b => b.Message.GetType(),
         _ => null,
     }).OfType<Type>()];

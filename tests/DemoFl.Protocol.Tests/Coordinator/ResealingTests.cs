@@ -18,7 +18,7 @@ public class ResealingTests
         Assert.Empty(round.Reseal(0, 2, 3, 4));
 
         effects = round.Reseal(5);
-        Assert.Equal(new Attempt(2), effects.Messages<ServerMessage.HoldingsAsked>().First().Attempt);
+        Assert.Equal(new Attempt(3), effects.Messages<ServerMessage.HoldingsAsked>().First().Attempt);
         Assert.Equal(Some.Parties(0, 1, 2, 3, 4, 5).Digest, effects.Messages<ServerMessage.HoldingsAsked>().First().Uploaded.Digest);
         Assert.Equal([Some.Node(0), Some.Node(3), Some.Node(2)], AskedForHoldings(effects));
         Assert.Equal((new Term(2), 5), (effects.Reports<CoordinatorEvent.Resumed>().Term, effects.Reports<CoordinatorEvent.Resumed>().Resealed));
@@ -36,7 +36,7 @@ public class ResealingTests
             round.Coordinator.UploadAll();
         }
 
-        Assert.Equal(stage == RoundStage.Uploading ? 1 : 2, round.Coordinator.Attempt.Number);
+        Assert.Equal(stage == RoundStage.Uploading ? 2 : 3, round.Coordinator.Attempt.Number);
         Array.ForEach([0, 3, 2], leader => round.Coordinator.Hold(leader, 0, 2, 3, 4));
         Array.ForEach([0, 3], leader => round.Coordinator.Digests(leader, 0, 2, 3, 4));
         var closing = Assert.Single(round.Coordinator.Digests(2, 0, 2, 3, 4).OfType<CoordinatorEffect.PrepareClosing>());
@@ -56,7 +56,7 @@ public class ResealingTests
         Array.ForEach([0, 4, 5], p => round.Coordinator.Upload(p));
         Assert.True(round.Reseal(0, 4, 5, 2).Silent<ServerMessage.HoldingsAsked>());
         var asked = round.Reseal(3).Messages<ServerMessage.HoldingsAsked>().First();
-        Assert.Equal((Attempt.First, Some.Parties(0, 2, 3, 4, 5).Digest), (asked.Attempt, asked.Uploaded.Digest));
+        Assert.Equal((new Attempt(2), Some.Parties(0, 2, 3, 4, 5).Digest), (asked.Attempt, asked.Uploaded.Digest));
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public class ResealingTests
         round.Replace();
         round.Reseal(0, 2, 3, 4);
         var asked = round.Coordinator.Depart(5).Messages<ServerMessage.HoldingsAsked>().First();
-        Assert.Equal((new Attempt(2), Some.Parties(0, 1, 2, 3, 4, 5).Digest), (asked.Attempt, asked.Uploaded.Digest));
+        Assert.Equal((new Attempt(3), Some.Parties(0, 1, 2, 3, 4, 5).Digest), (asked.Attempt, asked.Uploaded.Digest));
     }
 
     [Fact]
@@ -140,7 +140,7 @@ public class ResealingTests
 
     private static void AssertNothingOf(int leader, ReorganisationUnderTest round)
     {
-        foreach (var attempt in (Attempt[])[Attempt.First, new Attempt(2)])
+        foreach (var attempt in (Attempt[])[Attempt.First, new Attempt(3)])
         {
             Assert.Empty(round.Coordinator.Step(new CoordinatorInput.SumReceived(Some.Node(leader), round.Round, attempt)));
             Assert.Empty(round.Coordinator.Say(leader, new NodeMessage.HoldingsReported(round.Round, attempt, [Some.Node(0)])));

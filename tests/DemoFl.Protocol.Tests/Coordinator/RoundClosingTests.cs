@@ -31,7 +31,7 @@ public class RoundClosingTests
         _coordinator.ToIntersecting();
         _coordinator.Hold(0, 0, 1, 2, 3);
         Assert.Empty(_coordinator.Hold(2, 0, 1, 2, 3));
-        Assert.Empty(_coordinator.Say(1, new NodeMessage.HoldingsReported(_coordinator.Spec.Round, new Attempt(2), [Some.Node(0)])));
+        Assert.Empty(_coordinator.Say(1, new NodeMessage.HoldingsReported(_coordinator.Spec.Round, new Attempt(3), [Some.Node(0)])));
         Assert.Empty(_coordinator.Say(1, new NodeMessage.HoldingsReported(new Round(9), Attempt.First, [Some.Node(0)])));
     }
 
@@ -68,9 +68,11 @@ public class RoundClosingTests
     {
         _coordinator.ToAgreeing();
         var digest = new RoundDigest(
-            Some.Run, new Term(1), _coordinator.Spec.Round, Attempt.First, _coordinator.Spec.Digest, _coordinator.Leaders.Digest, Some.Parties(0, 1, 2, 3).Digest);
+            Some.Run, new Term(1), _coordinator.Spec.Round, _coordinator.Attempt, _coordinator.Spec.Digest, _coordinator.Leaders.Digest,
+            Some.Parties(0, 1, 2, 3).Digest);
         var own = new SignedDigest(new Slot(0), digest, default);
-        _coordinator.Say(0, new NodeMessage.DigestsReported(_coordinator.Spec.Round, Attempt.First, [own, own])).Says<ServerMessage.RoundAborted>();
+        _coordinator.Say(0, new NodeMessage.DigestsReported(_coordinator.Spec.Round, _coordinator.Attempt, [own, own]))
+            .Says<ServerMessage.RoundAborted>();
     }
 
     [Fact]
@@ -87,7 +89,7 @@ public class RoundClosingTests
     public void ClosingPrepared_AnotherAttempt_IsIgnored()
     {
         _coordinator.ToClosing();
-        Assert.Empty(_coordinator.Step(new CoordinatorInput.ClosingPrepared(_coordinator.Spec.Round, new Attempt(2))));
+        Assert.Empty(_coordinator.Step(new CoordinatorInput.ClosingPrepared(_coordinator.Spec.Round, new Attempt(3))));
     }
 
     [Fact]

@@ -26,7 +26,7 @@ internal sealed class NodeUnderTest(NodePolicy? policy = null, bool canLead = tr
     /// <summary>From the announcement of <paramref name="leaders"/> to the last confirmation.</summary>
     public void AgreeKeys(LeaderSet leaders)
     {
-        Hear(new ServerMessage.LeadersAnnounced(leaders));
+        Hear(new ServerMessage.LeadersAnnounced(leaders, new Round(1)));
         Hear(Some.Offers(leaders));
         foreach (var seat in leaders.Seats)
         {

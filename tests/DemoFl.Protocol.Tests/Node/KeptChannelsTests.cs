@@ -63,10 +63,10 @@ public class KeptChannelsTests
     public void LeadersAnnounced_SeatKeptButNeverConfirmed_WaitsForItsConfirmationStill()
     {
         var node = new NodeUnderTest();
-        node.Hear(new ServerMessage.LeadersAnnounced(Before));
+        node.Hear(new ServerMessage.LeadersAnnounced(Before, new Round(1)));
         node.Hear(Some.Offers(Before));
         node.FromHolder(0, new PeerMessage.Confirm());
-        node.Hear(new ServerMessage.LeadersAnnounced(Next));
+        node.Hear(new ServerMessage.LeadersAnnounced(Next, new Round(1)));
         Assert.Equal([1], Answered(node.Hear(Published(Next, first: 1))));
         Assert.Empty(node.FromHolder(1, new PeerMessage.Confirm()));
         node.FromHolder(2, new PeerMessage.Confirm()).Tells<NodeMessage.KeysEstablished>();

@@ -9,7 +9,7 @@ public class KeyAgreementTests
     [Fact]
     public void LeadersAnnounced_HolderOfASlot_ForgetsOldChannelsAndOffersForIt()
     {
-        var effects = _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        var effects = _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         Assert.IsType<NodeEffect.SeatLeaders>(effects[0]);
         Assert.Equal(new Slot(0), Assert.Single(effects.OfType<NodeEffect.OfferKeys>()).Slot);
     }
@@ -18,7 +18,7 @@ public class KeyAgreementTests
     public void LeadersAnnounced_AfterRounds_OffersFromTheNextRoundOn()
     {
         _node.OpenRound(Some.Spec(round: 41));
-        var effects = _node.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders(term: 2)));
+        var effects = _node.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders(term: 2), new Round(1)));
         Assert.Equal(new Round(42), Assert.Single(effects.OfType<NodeEffect.OfferKeys>()).FirstRound);
     }
 
@@ -40,7 +40,7 @@ public class KeyAgreementTests
     [Fact]
     public void OffersPublished_OnePerSeat_AreAnsweredOnce()
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         Assert.Single(_node.Hear(Some.Offers(Leaders)).OfType<NodeEffect.AnswerOffers>());
         Assert.Empty(_node.Hear(Some.Offers(Leaders)));
     }
@@ -58,7 +58,7 @@ public class KeyAgreementTests
     [MemberData(nameof(Forgeries))]
     public void OffersPublished_OneIsNotTheSeats_AreNotAnswered(string field, Func<KeyOffer, KeyOffer> forge)
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         var offers = Some.Offers(Leaders).Offers;
         var forged = offers.SetItem(1, offers[1] with { Offer = forge(offers[1].Offer) });
         Assert.True(_node.Hear(new ServerMessage.OffersPublished(Leaders.Term, forged)).Count == 0, $"an offer with another {field} was answered");
@@ -67,7 +67,7 @@ public class KeyAgreementTests
     [Fact]
     public void OffersPublished_OneMissingOrOneTooMany_AreNotAnswered()
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         var offers = Some.Offers(Leaders).Offers;
         Assert.Empty(_node.Hear(new ServerMessage.OffersPublished(Leaders.Term, offers.RemoveAt(1))));
         Assert.Empty(_node.Hear(new ServerMessage.OffersPublished(Leaders.Term, offers.Add(offers[1]))));
@@ -76,7 +76,7 @@ public class KeyAgreementTests
     [Fact]
     public void Confirmed_ByEveryHolder_IsToldOnceAndNotBefore()
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         _node.Hear(Some.Offers(Leaders));
         Assert.Empty(_node.FromHolder(0, new PeerMessage.Confirm()));
         Assert.Empty(_node.FromHolder(1, new PeerMessage.Confirm()));
@@ -88,7 +88,7 @@ public class KeyAgreementTests
     [Fact]
     public void Confirmed_BeforeAnswering_DoesNotCount()
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         _node.FromHolder(0, new PeerMessage.Confirm());
         _node.Hear(Some.Offers(Leaders));
         _node.FromHolder(1, new PeerMessage.Confirm());
@@ -107,7 +107,7 @@ public class KeyAgreementTests
     [Fact]
     public void ConfirmHeard_FromAParty_IsConfirmedBackByAHolderOnly()
     {
-        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders));
+        _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         _node.FromParty(7, new PeerMessage.Confirm()).Sends<PeerMessage.Confirm>();
 
         var other = new NodeUnderTest();

@@ -20,7 +20,7 @@ public class PartyRoundTests
     [Fact]
     public void RoundOpened_WithoutKeys_IsDeclined()
     {
-        _party.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders()));
+        _party.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders(), new Round(1)));
         var effects = _party.Hear(new ServerMessage.RoundOpened(Some.Spec()));
         Assert.Contains(effects.OfType<NodeEffect.Tell>(), t => t.Message is NodeMessage.Declined);
         Assert.Empty(effects.OfType<NodeEffect.PrepareUpdate>());
@@ -133,7 +133,7 @@ public class PartyRoundTests
     public void LeadersAnnounced_WhileARoundIsOpen_EndsItAndAnnouncesNothingToTheNewOnes()
     {
         _party.OpenRound(Some.Spec());
-        var effects = _party.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders(term: 2)));
+        var effects = _party.Hear(new ServerMessage.LeadersAnnounced(Some.Leaders(term: 2), new Round(1)));
         Assert.False(Assert.Single(effects.OfType<NodeEffect.CloseRound>()).Committed);
         Assert.Empty(Prepared(nonce: 7));
     }

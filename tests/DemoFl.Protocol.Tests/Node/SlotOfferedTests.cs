@@ -65,7 +65,7 @@ public class SlotOfferedTests
     public void SlotOffered_WithoutKeysOfAllLeaders_IsDeclined()
     {
         var node = new NodeUnderTest();
-        node.Hear(new ServerMessage.LeadersAnnounced(Before));
+        node.Hear(new ServerMessage.LeadersAnnounced(Before, new Round(1)));
         node.Hear(new ServerMessage.RoundOpened(Some.Spec()));
         AssertDeclined(Offer(node));
     }

@@ -24,14 +24,20 @@ internal static class Known
     public static readonly SealContext Context = new(
         Run, new Term(7), new Round(42), Attempt.First, Node(0xA0), Node(0xA1), new Slot(1), SealedKind.Digest);
 
-    public static readonly KeyOffer Offer = new(Run, new Term(7), new Slot(2), Node(0xA2), new Incarnation(0x12), new Round(43), Point(0x51, 0x52));
+    public static readonly KeyOffer Offer = new(Run, new Term(7), new Slot(2), Node(0xA2), new Incarnation(0x12), new Round(43), Point(0x51, 0x52))
+    {
+        EncapsulationKey = Fill(0x53).ToArray(),
+    };
 
     /// <summary>As if slot 2 had been filled anew in round 42.</summary>
     public static readonly Replacement Replacement = Replacement.Of(new Round(42), Leaders, Offer);
 
-    public static readonly KeyAnswer Answer = new(Hash256.Of(Offer.Statement()), Node(0x31), new Incarnation(0x99), Point(0x61, 0x62));
+    public static readonly KeyAnswer Answer = new(Hash256.Of(Offer.Statement()), Node(0x31), new Incarnation(0x99), Point(0x61, 0x62))
+    {
+        Ciphertext = Fill(0x63).ToArray(),
+    };
 
-    public static readonly JoinStatement Join = new(1, Run, Fill(0xE0), Fill(0xE1), Node(0xA0), new Incarnation(0x10));
+    public static readonly JoinStatement Join = new(2, Run, Fill(0xE0), Fill(0xE1), Node(0xA0), new Incarnation(0x10));
 
     public static readonly RunHead Head = new(Run, new Term(7), new Round(42));
 

@@ -60,13 +60,13 @@ digest = text("round-digest") + u128(run) + u64(7) + u64(42) + i32(1) + sha(spec
 sealed = text("sealed") + u128(run) + u64(7) + u64(42) + i32(1) + fill(0xA0) + fill(0xA1) + i32(1) + i32(4)
 mask = text("mask") + u128(run) + u64(42) + i32(2) + nonces[0] + sha(leaders) + sha(spec)
 
-offer = (text("key-offer") + text("P256-HKDF-SHA256-AES256GCM") + u128(run) + u64(7) + i32(2) + fill(0xA2) + u128(0x12) + u64(43)
-         + blob(b"\x04" + fill(0x51) + fill(0x52)))
-answer = text("key-answer") + sha(offer) + fill(0x31) + u128(0x99) + blob(b"\x04" + fill(0x61) + fill(0x62))
+offer = (text("key-offer") + text("P256-MLKEM768-HKDF-SHA256-AES256GCM") + u128(run) + u64(7) + i32(2) + fill(0xA2) + u128(0x12) + u64(43)
+         + blob(b"\x04" + fill(0x51) + fill(0x52)) + blob(fill(0x53)))
+answer = text("key-answer") + sha(offer) + fill(0x31) + u128(0x99) + blob(b"\x04" + fill(0x61) + fill(0x62)) + blob(fill(0x63))
 transcript = text("key-transcript") + blob(offer) + blob(answer)
 replacement = text("replacement") + u128(run) + u64(42) + u64(7) + i32(2) + fill(0xA2) + u128(0x12) + sha(offer) + sha(leaders)
 head = text("run-head") + u128(run) + u64(7) + u64(42)
-join = text("join") + i32(1) + u128(run) + fill(0xE0) + fill(0xE1) + fill(0xA0) + u128(0x10)
+join = text("join") + i32(2) + u128(run) + fill(0xE0) + fill(0xE1) + fill(0xA0) + u128(0x10)
 
 print("# Written by statements.py.")
 for name, value in [

@@ -21,7 +21,7 @@ internal sealed class KeyAnswerTarget() : Target("key-answers", InputForm.Bytes)
         var signed = Records.FromWire(Messages.Parse(V1.KeyAnswer.Parser, input.AsMemory(Math.Min(1, input.Length))));
         using var pair = new Pair();
         var answer = signed.Answer;
-        answer = (right & AnswersTheOffer) != 0 ? answer with { OfferHash = Hash256.Of(answer.Answered(pair.Offer.Offer)) } : answer;
+        answer = (right & AnswersTheOffer) != 0 ? answer with { OfferHash = Hash256.Of(pair.Offer.Offer.Statement()) } : answer;
         answer = (right & IsTheParty) != 0 ? answer with { Party = pair.PartyId } : answer;
         signed = signed with { Answer = answer };
         if ((right & IsSigned) != 0)
