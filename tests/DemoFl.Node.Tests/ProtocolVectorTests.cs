@@ -86,7 +86,6 @@ public sealed class ProtocolVectorTests
     {
         Training = Spec.Training with { Table = Hash256.Of([11]) },
         HasFixedParties = true,
-        CodeTerms = Hash256.Of([12]),
     };
 
     private static readonly RoundSpec Compressed = Spec with

@@ -1,10 +1,6 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node;
-using DemoFl.Wire;
-using Grpc.Core;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -77,30 +73,6 @@ public sealed class SpareTests : FolderTests
         await job;
     }
 
-    [Fact]
-    public async Task Join_ServerThatIgnoresTheRole_IsRefused()
-    {
-        await using var server = await LocalWeb.StartAsync(
-            web => web.MapGrpcService<EarlierServer>(),
-            services => services.AddSingleton(new EarlierServer()).AddGrpc()
-        );
-
-        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(
-            "node",
-            "--no-data",
-            "--server",
-            server.Urls.First(),
-            "--keys",
-            Folder["keys"]
-        );
-
-        Errors.ErrorTable.AssertSays(
-            "The server's release would take a node without data for a party. Upgrade the server.",
-            exitCode,
-            error.TrimEnd().Split('\n')[^1]
-        );
-    }
-
     private async Task<StandingFederation> StartAsync(string? approver)
     {
         var trust = Trust();
@@ -135,34 +107,5 @@ public sealed class SpareTests : FolderTests
         }
 
         return new RosterTrust(roster);
-    }
-
-    private sealed class EarlierServer : V1.Coordinator.CoordinatorBase
-    {
-        public override async Task Attend(
-            IAsyncStreamReader<V1.NodeFrame> requestStream,
-            IServerStreamWriter<V1.ServerFrame> responseStream,
-            ServerCallContext context
-        )
-        {
-            using var key = IdentityKey.Create();
-            await requestStream.MoveNext();
-            await responseStream.WriteAsync(
-                new V1.ServerFrame
-                {
-                    Challenge = new() { Challenge = Field.Of(default(Protocol.Hash256)), Run = Field.Of(default(Protocol.RunId)) },
-                }
-            );
-            await requestStream.MoveNext();
-            await responseStream.WriteAsync(
-                new V1.ServerFrame
-                {
-                    Accepted = new()
-                    {
-                        Server = new() { Name = "server", PublicKey = Field.Of(key.PublicKey) },
-                    },
-                }
-            );
-        }
     }
 }

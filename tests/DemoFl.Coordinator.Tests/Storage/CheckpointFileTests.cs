@@ -79,20 +79,6 @@ public sealed class CheckpointFileTests : FolderTests
         Assert.Contains("is damaged", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Save_ForACluster_KeepsTheVersionThatRelease7Reads()
-    {
-        var job = Some.Job();
-        using var folder = RunFolder.Create(Folder.Path, job, Entries.Start, 0.5);
-        var replicated = new RunContents(Folder.Path, job);
-
-        folder.Commit(1, Entries.Changed(1));
-        string name = replicated.Save(2, Entries.Changed(2));
-
-        Assert.Equal("2", CheckpointFile.Read(folder.NewestCheckpoint!).Metadata["schema"]);
-        Assert.Equal("1", CheckpointFile.Read(replicated.PathOfState(name)).Metadata["schema"]);
-    }
-
     private byte[] Written()
     {
         CheckpointFile.Write(Path, Layout, () => Values, new Dictionary<string, string> { ["round"] = "1" });

@@ -19,7 +19,8 @@ public sealed class CourierTests
         using var connection = new ServerConnection(server.Address, tlsAuthority: null);
         using var ended = new CancellationTokenSource();
         var session = new CallOptions(cancellationToken: ended.Token);
-        using var courier = await RelayCourier.OpenAsync(connection.Current, session, keepAlives: null, _ => { }, ended.Token);
+        using var keepAlives = new Wire.KeepAlives(TimeProvider.System);
+        using var courier = await RelayCourier.OpenAsync(connection.Current, session, keepAlives, _ => { }, ended.Token);
         Envelope[] envelopes = [.. Enumerable.Range(0, 100).Select(i => new Envelope { Content = ByteString.CopyFromUtf8($"{i}") })];
 
         await SendAllAsync();

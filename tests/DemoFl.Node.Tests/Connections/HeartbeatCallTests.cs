@@ -9,6 +9,7 @@ namespace DemoFl.Node.Tests.Connections;
 public sealed class HeartbeatCallTests : IDisposable
 {
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
+    private readonly Wire.KeepAlives _keepAlives = new(TimeProvider.System);
     private readonly Channel<ServerMessage.Beat> _taken = Channel.CreateUnbounded<ServerMessage.Beat>();
     private readonly List<Line> _lines = [];
 
@@ -72,13 +73,17 @@ public sealed class HeartbeatCallTests : IDisposable
         await running;
     }
 
-    public void Dispose() => _stop.Dispose();
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _keepAlives.Dispose();
+    }
 
     private async Task<HeartbeatCall> OpenedAsync(params Line[] lines)
     {
         var opening = new Queue<Line>(lines);
         _lines.AddRange(lines);
-        var pulse = new HeartbeatCall(() => opening.Dequeue().Call(), null, null, TimeProvider.System);
+        var pulse = new HeartbeatCall(() => opening.Dequeue().Call(), null, _keepAlives, TimeProvider.System);
         await pulse.OpenAsync(CancellationToken.None);
         return pulse;
     }

@@ -69,10 +69,10 @@ public sealed class NodesViewTests
     public void Node_OfAReleaseThatCannotTakePart_IsThereWithTheReason()
     {
         var watched = Watched.InRound();
-        watched.Happens(new CoordinatorEvent.TurnedAway(Some.Node(7), "n-7", "the run adds noise, which the node's release does not know"));
+        watched.Happens(new CoordinatorEvent.TurnedAway(Some.Node(7), "n-7", "the run needs the built-in trainer"));
         watched.Look();
         Assert.Equal(
-            (false, "Outdated", "the run adds noise, which the node's release does not know"),
+            (false, "Outdated", "the run needs the built-in trainer"),
             (watched.Node(7).Present, watched.Node(7).Cause, watched.Node(7).Why)
         );
     }

@@ -69,7 +69,7 @@ internal sealed class NodeHost
 
     public Nonce StandingNonce { get; }
 
-    public bool FixesParties => _federation.Scenario.Parties?.Policy == PartyLossPolicy.Wait
+    public bool FixesParties => _federation.Scenario is { Parties.Policy: PartyLossPolicy.Wait, Rules.OnPartyLost: PartyLossPolicy.Wait }
         && _federation.Scenario.Job?.AnnouncesFixedPartiesTo(Resident.Site) != false;
 
     /// <summary>Whether the session has its site's record of earlier jobs.</summary>

@@ -102,7 +102,8 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
     private static bool HasFixed(Site site, RoundOrder round)
     {
         var fixedSets = site.Entries.Where(set => set.Run == round.Run && set.Kind == SiteSetKind.Fixed);
-        return fixedSets.Any(set => set.Sites.SequenceEqual(round.Participants));
+        return fixedSets.Any(set => set.Sites.SequenceEqual(round.Participants))
+            || site.Digests.GetValueOrDefault(round.Run)?.Digest == FixedParties.DigestOf(round.Participants);
     }
 
     private static bool AreClose(ValueList<NodeId> first, ValueList<NodeId> second, int k) =>
