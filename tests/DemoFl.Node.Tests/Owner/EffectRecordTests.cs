@@ -52,7 +52,7 @@ public sealed class EffectRecordTests : IDisposable
         new EffectRecord(record, Name, NullLogger.Instance).Withhold(effects, Leaders, _next.Add);
 
         Assert.IsType<NodeEffect.Report>(Assert.Single(effects));
-        Assert.Equal(new NodeInput.UpdateFailed(new Round(5), Learning.DropReasons.Unrecorded), Assert.Single(_next));
+        Assert.Equal(Learning.DropReasons.Of(DeclineCause.Unrecorded).ToInput(new Round(5)), Assert.Single(_next));
     }
 
     public void Dispose() => _place.Dispose();

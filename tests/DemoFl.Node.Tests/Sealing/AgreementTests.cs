@@ -174,7 +174,10 @@ public sealed class AgreementTests : IDisposable
     private SignedAnswer Fresh(Peer party)
     {
         using var key = Channels.AgreementKey.Create();
-        var answer = new KeyAnswer(Hash256.Of(Offer.Offer.Statement()), party.Id, party.Options.Incarnation, key.PublicKey);
+        var answer = new KeyAnswer(Hash256.Of(Offer.Offer.Statement()), party.Id, party.Options.Incarnation, key.PublicKey)
+        {
+            Ciphertext = new byte[Channels.EncapsulatedSecret.CiphertextSize],
+        };
         var signer = new Credentials(party.Options.Name, party.Options.Key.PublicKey, default);
         return new SignedAnswer(answer, signer, party.Sign(KeyAnswer.Domain, answer.Statement()));
     }

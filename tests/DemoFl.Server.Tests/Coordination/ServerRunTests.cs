@@ -87,7 +87,7 @@ public sealed class ServerRunTests : FolderTests
     [Fact]
     public async Task Resume_AfterACleanStop_GoesOnWithAHigherTermAndRoundFromTheCommittedModel()
     {
-        var job = Some.Job(Some.Rules(Layout.Masked, nodes: 1, rounds: 2, leaders: 1));
+        var job = Some.Job(Some.Rules(Layout.Masked, nodes: 2, rounds: 2, leaders: 1));
         RunId run;
         Hash256 committed;
         ulong lastRound;
@@ -115,12 +115,9 @@ public sealed class ServerRunTests : FolderTests
     [Fact]
     public async Task Digest_ThatDiffersFromTheRounds_AbortsItWithoutARelease()
     {
-        var job = Some.Job(Some.Rules(Layout.Masked, nodes: 1, leaders: 1));
+        var job = Some.Job(Some.Rules(Layout.Masked, nodes: 2, leaders: 1));
         await using var server = await TestServer.StartAsync(Folder.Path, job);
-        var node = await server.JoinAsync("alice");
-        var leader = new ScriptedLeader(node);
-        await leader.LeadAsync();
-        var spec = RoundSpecs.FromWire(await node.ExpectAsync(f => f.RoundOpened));
+        var (node, leader, spec) = await OpenRoundAsync(server);
         await node.SubmitAsync(Some.Header(32, round: spec.Round.Value), new byte[32]);
         await leader.CloseAsync(spec, digest => digest with { Intersection = default });
 
@@ -146,13 +143,22 @@ public sealed class ServerRunTests : FolderTests
         return (committed.Selected, committed.Intersection);
     }
 
-    /// <summary>One node is the leader and the one party.</summary>
+    /// <summary>Alice leads, and has yet to upload. Bob has uploaded zeros.</summary>
+    private static async Task<(ScriptedNode Alice, ScriptedLeader Leader, RoundSpec Spec)> OpenRoundAsync(TestServer server)
+    {
+        var (alice, bob) = (await server.JoinAsync("alice"), await server.JoinAsync("bob"));
+        var leader = new ScriptedLeader(alice);
+        await leader.LeadAsync();
+        await bob.ExpectAsync(f => f.OffersPublished);
+        await bob.SayAsync(new NodeMessage.KeysEstablished(leader.Term));
+        var spec = await alice.ExpectRoundAsync();
+        await bob.SubmitAsync(Some.Header(32, node: 2, round: spec.Round.Value), new byte[32]);
+        return (alice, leader, spec);
+    }
+
     private static async Task<Term> LeadOneRoundAsync(TestServer server, Action<RoundSpec> check)
     {
-        var node = await server.JoinAsync("alice");
-        var leader = new ScriptedLeader(node);
-        await leader.LeadAsync();
-        var spec = RoundSpecs.FromWire(await node.ExpectAsync(f => f.RoundOpened));
+        var (node, leader, spec) = await OpenRoundAsync(server);
         check(spec);
         var words = new byte[32];
         words[3] = 0x20;

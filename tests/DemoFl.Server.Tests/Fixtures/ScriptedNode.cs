@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.Coordinator.Sessions;
@@ -11,6 +13,7 @@ internal sealed class ScriptedNode : IDisposable
 {
     private readonly AsyncDuplexStreamingCall<NodeFrame, ServerFrame> _control;
     private readonly CancellationTokenSource _patience = new(TestServer.Patience);
+    private ImmutableArray<NodeId> _parties = [];
 
     private ScriptedNode(GrpcChannel channel, string name, IdentityKey key)
     {
@@ -81,6 +84,15 @@ internal sealed class ScriptedNode : IDisposable
         throw new InvalidOperationException($"The control stream ended before a {typeof(T).Name} came.");
     }
 
+    /// <summary>The next request, with its participants.</summary>
+    public async Task<RoundSpec> ExpectRoundAsync()
+    {
+        var frame = await ExpectAsync(f => f.RoundOpened is null ? null : f);
+        var opened = (ServerMessage.RoundOpened)ServerFrames.FromWire(frame, Run, _parties, (_, _, _) => true);
+        _parties = opened.Spec.Participants;
+        return (RoundSpec)opened.Spec;
+    }
+
     /// <summary>The next frame, whatever it is.</summary>
     public async Task<ServerFrame> NextAsync() => await _control.ResponseStream.MoveNext(_patience.Token)
         ? _control.ResponseStream.Current
@@ -98,11 +110,13 @@ internal sealed class ScriptedNode : IDisposable
         return link;
     }
 
-    /// <summary>Sends what is left of a vector from an offset on, as one stream.</summary>
+    /// <summary>Sends what is left of a vector from an offset on, as one stream. Adds the checksum to its counters.</summary>
     public async Task<VectorReceipt> SubmitAsync(VectorHeader header, ReadOnlyMemory<byte> bytes, int offset = 0, int until = int.MaxValue)
     {
         using var call = Coordinator.SubmitVector(Call);
+        header = header.Clone();
         header.Offset = (ulong)offset;
+        header.Lanes = WithChecksum(bytes.Span, header.Lanes.Span);
         try
         {
             await call.RequestStream.WriteAsync(new VectorFrame { Header = header });
@@ -131,5 +145,31 @@ internal sealed class ScriptedNode : IDisposable
         _control.Dispose();
         _patience.Dispose();
         Key.Dispose();
+    }
+
+    /// <summary>For a vector of 32-bit words, by the formula of docs/develop/formats.md.</summary>
+    private static ByteString WithChecksum(ReadOnlySpan<byte> vector, ReadOnlySpan<byte> lanes)
+    {
+        var words = MemoryMarshal.Cast<byte, uint>(vector).ToArray().Select(word => (ulong)word << 32);
+        ulong[] values = [.. words, .. MemoryMarshal.Cast<byte, ulong>(lanes)];
+        ulong[] checksum = new ulong[4];
+        for (int j = 0; j < checksum.Length; j++)
+        {
+            for (int i = 0; i < values.Length; i++)
+            {
+                ulong multiplier = SplitMix((8 * (i % 512)) + j + 1) ^ SplitMix((8 * (i / 512)) + j + 5);
+                checksum[j] += (j == 0 ? multiplier | 1 : multiplier) * values[i];
+            }
+        }
+
+        return ByteString.CopyFrom([.. lanes, .. MemoryMarshal.AsBytes(checksum.AsSpan())]);
+    }
+
+    private static ulong SplitMix(int n)
+    {
+        ulong z = (ulong)n * 0x9E3779B97F4A7C15;
+        z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
+        z = (z ^ (z >> 27)) * 0x94D049BB133111EB;
+        return z ^ (z >> 31);
     }
 }

@@ -68,7 +68,11 @@ internal sealed class Bystander : IAsyncDisposable
         {
             byte[] said = BitConverter.GetBytes(_told);
             await _link.RequestStream.WriteAsync(new Envelope { Peer = Field.Of(_node.Id), Content = ByteString.CopyFrom(said) }, _end.Token);
-            Assert.True(await _link.ResponseStream.MoveNext(_end.Token));
+            do
+            {
+                Assert.True(await _link.ResponseStream.MoveNext(_end.Token));
+            } while (_link.ResponseStream.Current.IsKeepAlive());
+
             Assert.Equal(said, _link.ResponseStream.Current.Content.ToByteArray());
             Interlocked.Increment(ref _told);
             Interlocked.Exchange(ref _mostBytes, Math.Max(_mostBytes, GC.GetTotalMemory(forceFullCollection: false)));

@@ -29,7 +29,7 @@ internal sealed class OpenRound : IAsyncDisposable
         await leader.LeadAsync();
         await bob.ExpectAsync(f => f.OffersPublished);
         await bob.SayAsync(new NodeMessage.KeysEstablished(leader.Term));
-        return new OpenRound(server, alice, bob, leader, RoundSpecs.FromWire(await alice.ExpectAsync(f => f.RoundOpened)));
+        return new OpenRound(server, alice, bob, leader, await alice.ExpectRoundAsync());
     }
 
     public async Task UploadAsync(bool bobHasSent = false)

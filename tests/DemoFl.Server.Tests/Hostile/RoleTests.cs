@@ -132,7 +132,7 @@ public sealed class RoleTests : FolderTests
         await next.LeadAsync();
         await first.Alice.ExpectAsync(f => f.OffersPublished);
         await first.Alice.SayAsync(new NodeMessage.KeysEstablished(next.Term));
-        var spec = RoundSpecs.FromWire(await first.Alice.ExpectAsync(f => f.RoundOpened));
+        var spec = await first.Alice.ExpectRoundAsync();
         ulong open = spec.Round.Value;
 
         await first.Alice.SayAsync(new NodeMessage.HoldingsReported(spec.Round, new Attempt(1), [first.Bob.Id]));

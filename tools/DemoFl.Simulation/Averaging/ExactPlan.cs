@@ -9,7 +9,8 @@ internal sealed record ExactPlan(int SurgeOdds, int Validators)
     public static Scenario AddTo(Scenario scenario, SplitMix64 draw)
     {
         var plan = new ExactPlan(draw.Between(0, 2), draw.OneIn(2) ? scenario.Nodes : draw.Between(0, scenario.Nodes));
-        var options = new TrainingOptions(LocalUpdate.Tensors.Length) { PartiesEvaluate = true, EvaluateEvery = draw.Between(0, 2) };
+        int interval = draw.OneIn(3) ? 0 : draw.Between(0, 2);
+        var options = new TrainingOptions(LocalUpdate.Tensors.Length) { PartiesEvaluate = true, EvaluateEvery = interval };
         if (scenario.Rules.Encoding.RingBits == 32 && draw.OneIn(2))
         {
             options = options with { Wide = LocalUpdate.Wide };
