@@ -40,7 +40,8 @@ public sealed class AgreementKey : IDisposable
     /// The peer's key is malformed, not on the curve, or this very key; or the transcript hash is not 32 bytes; or the role is neither.
     /// </exception>
     public PairChannel Agree(
-        ReadOnlySpan<byte> peerPublicKey, ReadOnlySpan<byte> transcriptHash, ChannelRole role, ulong firstRound, EncapsulatedSecret encapsulated)
+        ReadOnlySpan<byte> peerPublicKey, ReadOnlySpan<byte> transcriptHash, ChannelRole role, ulong firstRound,
+        EncapsulatedSecret encapsulated)
     {
         if (transcriptHash.Length != TranscriptHashSize)
         {

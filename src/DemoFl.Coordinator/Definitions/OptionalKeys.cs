@@ -1,6 +1,6 @@
 namespace DemoFl.Coordinator.Definitions;
 
-/// <summary>The job keys of optional features. An announcement omits those that the job does not use, so owners do not review them.</summary>
+/// <summary>The job keys of optional features. An announcement omits the unused ones, so owners need not review them.</summary>
 internal static class OptionalKeys
 {
     private static readonly Dictionary<string, string> Defaults = new()

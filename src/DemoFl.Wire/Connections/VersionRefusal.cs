@@ -5,7 +5,7 @@ using Any = Google.Protobuf.WellKnownTypes.Any;
 
 namespace DemoFl.Wire;
 
-/// <summary>A server's refusal of a node with another version of the protocol. Both sides word it so that it says who must upgrade.</summary>
+/// <summary>A server's refusal of a node with another version of the protocol. Its text says who must upgrade.</summary>
 internal static class VersionRefusal
 {
     private const string Cause = "VERSION_UNSUPPORTED";

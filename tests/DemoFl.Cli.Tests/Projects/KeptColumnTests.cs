@@ -1,9 +1,7 @@
 using DemoFl.Cli.Commands.Projects;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
-using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Projects;
 

@@ -1,11 +1,9 @@
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Cli.Tests.Projects;

@@ -215,7 +215,8 @@ public class DistrustTests
         CoordinatorUnderTest coordinator, int reporter, int[] slots, Func<RoundDigest, RoundDigest> alter, int altered = Culprit)
     {
         var digest = new RoundDigest(
-            Some.Run, coordinator.Leaders.Term, coordinator.Spec.Round, coordinator.Attempt, coordinator.Spec.Digest, coordinator.Leaders.Digest,
+            Some.Run, coordinator.Leaders.Term, coordinator.Spec.Round, coordinator.Attempt, coordinator.Spec.Digest,
+            coordinator.Leaders.Digest,
             Some.Parties(coordinator.Parties).Digest);
         ImmutableArray<SignedDigest> digests = [.. slots.Select(s => new SignedDigest(new Slot(s), s == altered ? alter(digest) : digest, default))];
         return coordinator.Say(reporter, new NodeMessage.DigestsReported(coordinator.Spec.Round, coordinator.Attempt, digests));

@@ -10,7 +10,7 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
     public CoordinatorMachine Machine { get; } = new(
         rules, (standing ?? new Standing(default, default, 0, Some.Hash("model"), 0.5)).Under(rules), entropy);
 
-    /// <summary>Whether the early attempt may succeed. By default a leader holds no mask in it, so every round takes a full attempt.</summary>
+    /// <summary>Whether the early attempt may succeed. By default a leader holds no mask in it, so a full one follows.</summary>
     public bool SignsEarly { get; init; }
 
     public TimeSpan Now { get; private set; }

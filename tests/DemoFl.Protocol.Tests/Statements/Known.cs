@@ -24,7 +24,8 @@ internal static class Known
     public static readonly SealContext Context = new(
         Run, new Term(7), new Round(42), Attempt.First, Node(0xA0), Node(0xA1), new Slot(1), SealedKind.Digest);
 
-    public static readonly KeyOffer Offer = new(Run, new Term(7), new Slot(2), Node(0xA2), new Incarnation(0x12), new Round(43), Point(0x51, 0x52))
+    public static readonly KeyOffer Offer = new(
+        Run, new Term(7), new Slot(2), Node(0xA2), new Incarnation(0x12), new Round(43), Point(0x51, 0x52))
     {
         EncapsulationKey = Fill(0x53).ToArray(),
     };

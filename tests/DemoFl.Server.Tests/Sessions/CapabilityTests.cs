@@ -1,6 +1,3 @@
-using DemoFl.Coordinator.Definitions;
-using DemoFl.Coordinator.Sessions;
-using DemoFl.Relay.Services;
 using Google.Protobuf.Reflection;
 
 namespace DemoFl.Relay.Tests.Sessions;

@@ -6,7 +6,6 @@ using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Privacy;
-using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
 using DemoFl.Tables;

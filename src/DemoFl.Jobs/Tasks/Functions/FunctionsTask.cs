@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Calls;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Protocol;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
@@ -7,7 +6,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
-using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Code;
 

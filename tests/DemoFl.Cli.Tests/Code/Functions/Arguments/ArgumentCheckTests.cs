@@ -1,9 +1,7 @@
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Jobs;
-using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Code;
 
