@@ -11,7 +11,7 @@ public sealed record JoinStatement(uint ProtocolVersion, RunId Run, Hash256 Chal
     public const string Domain = "join";
 
     /// <summary>The protocol's version. A node and a server must have the same.</summary>
-    public const uint CurrentVersion = 2;
+    public static uint CurrentVersion => 2;
 
     /// <summary>The canonical bytes.</summary>
     public byte[] Statement() => new CanonicalWriter(Domain).Int32((int)ProtocolVersion).UInt128(Run.Value).Hash(Challenge)

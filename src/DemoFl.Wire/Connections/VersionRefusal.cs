@@ -13,7 +13,7 @@ internal static class VersionRefusal
     /// <summary>The key of the server's version in the refusal's <see cref="ErrorInfo"/>.</summary>
     private const string VersionKey = "protocol_version";
 
-    private const uint Own = JoinStatement.CurrentVersion;
+    private static uint Own => JoinStatement.CurrentVersion;
 
     private static string Release => typeof(VersionRefusal).Assembly.GetName().Version!.ToString(3);
 

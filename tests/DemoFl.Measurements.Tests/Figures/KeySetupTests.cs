@@ -24,9 +24,9 @@ public class KeySetupTests
         using var stranger = new SetupNode("stranger");
         var trust = new Identity.RosterTrust(Identity.Roster.Parse($"{known.Entry}\n"));
         var leaders = new Protocol.LeaderSet(SetupNode.Run, SetupNode.Term, [stranger.SeatIn(new Protocol.Slot(0))]);
-        known.Begin(leaders, trust, hybrid: true);
-        stranger.Begin(leaders, trust, hybrid: true);
+        known.Begin(leaders, trust);
+        stranger.Begin(leaders, trust);
 
-        Assert.Throws<InvalidOperationException>(() => known.Answer(stranger.Offer(leaders), hybrid: true));
+        Assert.Throws<InvalidOperationException>(() => known.Answer(stranger.Offer(leaders)));
     }
 }

@@ -211,7 +211,13 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
 
     private static async Task<(NodeId Peer, int Content, bool Refused)> TakeAsync(AsyncDuplexStreamingCall<Envelope, Envelope> link)
     {
-        Assert.True(await link.ResponseStream.MoveNext(default).WaitAsync(TestServer.Patience));
+        // A keep-alive names no peer.
+        do
+        {
+            Assert.True(await link.ResponseStream.MoveNext(default).WaitAsync(TestServer.Patience));
+        }
+        while (link.ResponseStream.Current.Peer.IsEmpty);
+
         var envelope = link.ResponseStream.Current;
         return (Field.Node(envelope.Peer, "peer"), envelope.Content[0], envelope.Refused);
     }
