@@ -65,7 +65,7 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
         {
             new Envelope { Peer = Field.Of(bob.Id), Content = ByteString.CopyFrom(new byte[WireLimits.MaxLinkEnvelopeBytes + 1]) },
             new Envelope { Peer = ByteString.CopyFrom(new byte[31]) },
-            new Envelope(),
+            new Envelope { Content = ByteString.CopyFrom(1) },
         };
         foreach (var envelope in wrong)
         {
@@ -211,13 +211,7 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
 
     private static async Task<(NodeId Peer, int Content, bool Refused)> TakeAsync(AsyncDuplexStreamingCall<Envelope, Envelope> link)
     {
-        // A keep-alive names no peer.
-        do
-        {
-            Assert.True(await link.ResponseStream.MoveNext(default).WaitAsync(TestServer.Patience));
-        }
-        while (link.ResponseStream.Current.Peer.IsEmpty);
-
+        Assert.True(await link.ResponseStream.MoveNext(default).WaitAsync(TestServer.Patience));
         var envelope = link.ResponseStream.Current;
         return (Field.Node(envelope.Peer, "peer"), envelope.Content[0], envelope.Refused);
     }
