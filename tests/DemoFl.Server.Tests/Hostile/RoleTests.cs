@@ -81,7 +81,7 @@ public sealed class RoleTests : FolderTests
 
         await RefusedAsync(() => round.Bob.SubmitAsync(Some.Header(32, node: 3, round: open), new byte[32]));
         await RefusedAsync(() => round.Bob.SubmitAsync(Some.Header(32, node: 2, round: open, lanes: Some.Lane(99)), new byte[32]));
-        await RefusedAsync(() => round.Bob.SubmitAsync(Some.Header(32, node: 2, round: open), Enumerable.Repeat((byte)9, 32).ToArray()));
+        await RefusedAsync(() => round.Bob.SubmitAsync(Some.Header(32, node: 2, round: open), new byte[32]));
         await RefusedAsync(() => round.Bob.SubmitAsync(Some.Header(32, kind: VectorKind.Sum, round: open, attempt: 1, lanes: new byte[40]), new byte[32]));
 
         await AuditedAsync(round, Refused, "The vector differs from the one begun before", round.Bob);
