@@ -25,8 +25,6 @@ using DemoFl.Learning;
 [assembly: TypeForwardedTo(typeof(Regression))]
 [assembly: TypeForwardedTo(typeof(RegressionFactor))]
 [assembly: TypeForwardedTo(typeof(RegressionFamily))]
-[assembly: TypeForwardedTo(typeof(RegressionParty))]
-[assembly: TypeForwardedTo(typeof(RegressionRun))]
 [assembly: TypeForwardedTo(typeof(RoundSum))]
 [assembly: TypeForwardedTo(typeof(RowCount))]
 [assembly: TypeForwardedTo(typeof(StatisticsParty))]

@@ -4,7 +4,6 @@ namespace DemoFl.Learning;
 
 /// <summary>
 /// The fixed reasons that a node gives the server when it fails in a round. None holds a value, a tensor's name or an exception's text.
-/// Servers of release 4 know no causes and recognise these texts, so they must not change.
 /// </summary>
 internal static class DropReasons
 {

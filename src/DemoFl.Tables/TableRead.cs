@@ -41,7 +41,7 @@ public sealed class TableRead
         return read;
     }
 
-    /// <summary>Reports a finding about a table to its owner. The released event gets only warnings.</summary>
+    /// <summary>Reports a finding about a table to its owner. The public event gets only warnings.</summary>
     internal static void Warn(string path, Diagnostic finding)
     {
         var diagnostic = finding.Within(path).ForOwner();

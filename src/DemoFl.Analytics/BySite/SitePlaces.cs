@@ -17,9 +17,6 @@ internal readonly record struct SitePlaces(int Sites)
     /// <summary>The estimate, its standard error and the ends of its interval, each as the bits of a double.</summary>
     private const int FigureWords = 4;
 
-    /// <summary>A mark in the word of consent, above the bits that release 6 reads.</summary>
-    private const long CountsEvents = 1L << 32;
-
     public int ConsentLength => Sites * (1 + NameWords);
 
     public long LengthOf(IEnumerable<SiteSheet> sheets) => sheets.SelectMany(sheet => sheet.AllGroups).Sum(LengthOf);
@@ -31,7 +28,7 @@ internal readonly record struct SitePlaces(int Sites)
     {
         long[] words = new long[ConsentLength];
         var own = words.AsSpan(place * (1 + NameWords), 1 + NameWords);
-        own[0] = (long)reply.Consent | CountsEvents;
+        own[0] = (long)reply.Consent;
         Encoding.UTF8.GetBytes(reply.Name, MemoryMarshal.AsBytes(own[1..]));
         return words;
     }
@@ -81,9 +78,6 @@ internal readonly record struct SitePlaces(int Sites)
     {
         string name = Encoding.UTF8.GetString(MemoryMarshal.AsBytes(place.AsSpan(1))).TrimEnd('\0');
         var consent = (SiteConsent)unchecked((int)place[0]);
-        return new SiteReply(TextTable.Printable(name), Enum.IsDefined(consent) ? consent : SiteConsent.Unable)
-        {
-            CountsEvents = (place[0] & CountsEvents) != 0,
-        };
+        return new SiteReply(TextTable.Printable(name), Enum.IsDefined(consent) ? consent : SiteConsent.Unable);
     }
 }

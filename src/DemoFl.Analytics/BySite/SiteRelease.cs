@@ -15,12 +15,7 @@ internal enum SiteConsent
 }
 
 /// <summary>A site's name as it states it, and its answer.</summary>
-internal sealed record SiteReply(string Name, SiteConsent Consent)
-{
-    /// <summary>Whether the node can send its number of events, and the coordinator has read that. Those of release 6 cannot.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool CountsEvents { get; init; }
-}
+internal sealed record SiteReply(string Name, SiteConsent Consent);
 
 /// <summary>
 /// The state of the two rounds that follow a complete pooled result: one for the owners' consent, and one for the figures of single
@@ -44,15 +39,6 @@ internal sealed record SiteRelease(SiteReply[] Replies, long[][][] Sums)
     [JsonIgnore]
     public bool HasConsent => Replies is not [] && Array.TrueForAll(Replies, reply => reply.Consent == SiteConsent.Given);
 
-    /// <summary>A sheet as it is sent: without the events, unless every site can count them.</summary>
-    public SiteSheet Agreed(SiteSheet sheet) =>
-        Array.TrueForAll(Replies, reply => reply.CountsEvents)
-            ? sheet
-            : sheet with
-            {
-                Groups = Array.FindAll(sheet.Groups, g => !g.IsEvents),
-            };
-
     /// <summary>The length of the next round's answers; 0 if no round is left.</summary>
     public int NextLength(int sites, SiteSheet[] sheets)
     {
@@ -67,7 +53,7 @@ internal sealed record SiteRelease(SiteReply[] Replies, long[][][] Sums)
             return places.ConsentLength;
         }
 
-        return HasConsent ? (int)places.LengthOf(sheets.Select(Agreed)) : 0;
+        return HasConsent ? (int)places.LengthOf(sheets) : 0;
     }
 
     /// <summary>The next round, or else the end.</summary>
@@ -101,7 +87,7 @@ internal sealed record SiteRelease(SiteReply[] Replies, long[][][] Sums)
 
         var places = new SitePlaces(Replies.Length);
         int end = 0;
-        return this with { Sums = Array.ConvertAll(sheets, sheet => Array.ConvertAll(Agreed(sheet).AllGroups, Take)) };
+        return this with { Sums = Array.ConvertAll(sheets, sheet => Array.ConvertAll(sheet.AllGroups, Take)) };
 
         long[] Take(FigureGroup group)
         {

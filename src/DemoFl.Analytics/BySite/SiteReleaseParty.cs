@@ -52,7 +52,7 @@ internal sealed class SiteReleaseParty
         OwnerBook? book = null;
         for (int i = 0; i < sheets.Length; i++)
         {
-            var sheet = release.Agreed(sheets[i]);
+            var sheet = sheets[i];
             var own = offer.Own[i];
             if (own.Objection is null)
             {

@@ -40,7 +40,7 @@ internal sealed class SiteReport
     public static TaskResult AddTo(TaskResult result, SiteRelease release, int sites, SiteSheet[] sheets, int index = 0) =>
         ObstacleTo(release, sites, sheets) is { } obstacle
             ? Without(result, obstacle)
-            : new SiteReport(release.Agreed(sheets[index]), release.Replies, release.Sums[index]).AddTo(result);
+            : new SiteReport(sheets[index], release.Replies, release.Sums[index]).AddTo(result);
 
     /// <summary>The result with a warning that gives the cause and the remedy.</summary>
     public static TaskResult Without(TaskResult result, string obstacle) => With(result, WarningOf(obstacle));

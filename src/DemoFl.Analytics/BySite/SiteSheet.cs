@@ -28,7 +28,7 @@ internal sealed record SiteSheet(string Title, long Rows, FigureGroup[] Groups)
 /// <param name="Pooled">The figures of all sites together. Their names are unique in the sheet.</param>
 internal sealed record FigureGroup(string Name, Measure[] Pooled)
 {
-    /// <summary>Whether the one figure is the number of events. See <see cref="SiteRelease.Agreed"/>.</summary>
+    /// <summary>Whether the one figure is the number of events.</summary>
     public bool IsEvents { get; init; }
 
     /// <summary>The heading in a forest plot; null for the figures' names.</summary>

@@ -10,18 +10,11 @@ internal static class StudySheets
         findings is not null && ObstacleTo(findings) is null ? [findings.BySite!.Sheet] : [];
 
     /// <summary>The reason why no site is asked for its figures of an answered question, with the remedy; or null.</summary>
-    public static string? ObstacleTo(StudyFindings findings)
-    {
-        if (!findings.Study.Counts.ChecksSites)
-        {
-            return "a node of an earlier release cannot consent to them; upgrade it";
-        }
-
-        return findings.BySite is null
+    public static string? ObstacleTo(StudyFindings findings) =>
+        findings.BySite is null
             ? "a site can estimate only a model's first term, unscaled and in no interaction or spline, and without a random intercept; "
                 + "change the formula"
             : null;
-    }
 
     /// <summary>The result of a question outside a plan, with the sites' figures if the job has asked for them.</summary>
     /// <exception cref="InvalidDataException">The question is not answered.</exception>

@@ -6,14 +6,15 @@ namespace DemoFl.Learning;
 /// <summary>Protection levels in round requests.</summary>
 internal static class QueryLevels
 {
+    /// <summary>A dry run is a round of zeros, in which every owner can refuse before anybody has answered.</summary>
     public const int DryRunLength = 1;
 
-    public static string NameOf(Protection level) => level == Protection.Release2 ? Release2Rounds.Name : $"{level}".ToLowerInvariant();
+    public static string NameOf(Protection level) => $"{level}".ToLowerInvariant();
 
     public static string SubjectOf(string task, ProtectionLevel? level) => level is { } named ? $"{task}-{named.Name()}" : task;
 
     /// <summary>The level that the node's gate has checked.</summary>
-    public static Protection Of(RoundOrder order) => Declarations.Of(order).Level.ToProtection();
+    public static Protection Of(RoundOrder order) => Declarations.Of(order).Protection;
 
     public static string[] PartiesOf(RoundOrder order) => [.. order.Participants.Select(party => party.Value.ToString())];
 
@@ -32,16 +33,6 @@ internal static class QueryLevels
         {
             TakesAll = true,
             Exactly = [.. parties.Select(party => new NodeId(new Hash256(Convert.FromHexString(party))))],
-        };
-
-    /// <summary>
-    /// Asks for a dry run: a round of zeros, in which every owner can refuse before anybody has answered. A query that names no level is
-    /// strict, unless a release 2 node is connected: then it starts with its first round of that release, of the given length.
-    /// </summary>
-    public static SubjectQuestion DryRun(string task, ProtectionLevel? level, SubjectState state, int oldLength, string[] parties) =>
-        Question(SubjectOf(task, level ?? ProtectionLevel.Strict), state, DryRunLength, parties) with
-        {
-            LegacyTerms = level is null ? new SubjectTerms(task, state.Hash, oldLength) : null,
         };
 
     /// <summary>Refuses a request that contradicts its query, since the gate has seen only the request.</summary>

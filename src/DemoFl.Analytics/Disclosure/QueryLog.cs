@@ -24,8 +24,6 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
     /// <summary>The rules of level strict.</summary>
     public EarlierAnswers Earlier => field ??= new(source, Book);
 
-    public FormatLog Formats => new(source, Earlier);
-
     public StepLog Steps => new(source, Earlier);
 
     public CountNoise Noise => new(Book.Key);

@@ -12,7 +12,7 @@ internal sealed record ReadingPin(ColumnReading Reading, string Request = "");
 
 /// <summary>
 /// The names that key a column's sketches and sticky noise. A raw cell keeps the label under which it was first read, whatever later
-/// schemas call it. Earlier releases keyed by the schema's labels, so their entries stay valid.
+/// schemas call it.
 /// </summary>
 /// <param name="Field">The first name that a schema gave the column.</param>
 /// <param name="Labels">The labels of its classes, in the order in which they were met.</param>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -12,7 +13,11 @@ namespace DemoFl.Analytics.Disclosure;
 /// <param name="Round">The round number, which keeps lines distinct when logs are merged.</param>
 /// <param name="Step">The step's position in the question, or 0 where the run has begun the fit again.</param>
 /// <param name="State">The hash of the state that was answered; empty for step 0.</param>
-internal sealed record AnsweredStep(string Question, string Run, ulong Round, int Step, string State);
+internal sealed record AnsweredStep(string Question, string Run, ulong Round, int Step, string State)
+{
+    /// <summary>The <see cref="StudyState.CurrentRevision"/> of the node that hashed the state.</summary>
+    public int Revision { get; init; }
+}
 
 /// <summary>
 /// A dataset's own durable count of each fit's steps. The server supplies the state, so it could otherwise present one step again
@@ -54,7 +59,10 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
         }
 
         string question = OwnerRequest.IdOf($"{query.Text}\n{query.IsRestricted}\n{ExactGroup.Of(order)}\n{query.Version}");
-        var entry = new AnsweredStep(question, $"{order.Run}", order.Round.Value, step, step == 0 ? "" : hash());
+        var entry = new AnsweredStep(question, $"{order.Run}", order.Round.Value, step, step == 0 ? "" : hash())
+        {
+            Revision = StudyState.CurrentRevision,
+        };
         string book = source.Book;
 
         // Asking the owner can take long, so it happens outside the lock. Another node on this dataset may add a step meanwhile.
@@ -92,7 +100,7 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
     }
 
     private static List<AnsweredStep> Read(string book, out int length) =>
-        JsonLines.Read(PathOf(book), StudyJson.Default.AnsweredStep, out length);
+        JsonLines.Read(PathOf(book), StudyJson.Default.AnsweredStep, out length).ConvertAll(StudyMigration.Step);
 
     /// <summary>False if the file has changed since it had this length.</summary>
     private static bool TryAppend(string book, AnsweredStep entry, int length)

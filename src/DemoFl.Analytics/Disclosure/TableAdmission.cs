@@ -88,11 +88,6 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
     /// <exception cref="NoAnswerException">An approval is missing. The message is the same whatever the rows are.</exception>
     public void Admit(SchemaRows rows, IEnumerable<int> fields, bool asksOwner, RowFilter? filter, CancellationToken cancellation)
     {
-        if (BeganInEarlierRelease())
-        {
-            return;
-        }
-
         var reading = ColumnReadings.Pin(source, rows, fields, cancellation);
         if (asksOwner)
         {
@@ -141,13 +136,5 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         var ofPersons = rows.IdentifyPersons() is { } persons ? (persons.CountIn(kept), persons.CountIn(dropped)) : ofRows;
         string[] columns = [.. fields.Select(field => rows.Schema.Fields[field].Name)];
         return request with { Details = details, Summary = RequestRatings.OfFilter(ofRows, ofPersons, columns) };
-    }
-
-    /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>
-    private bool BeganInEarlierRelease()
-    {
-        string id = $"{run}";
-        bool isAdmitted = AskedQuestion.Read(source.Book).Exists(asked => asked.Run == id && asked.Refusal is "");
-        return !isAdmitted && QuestionLog.Read(source.Book).Any(answered => answered.Run == id);
     }
 }

@@ -29,10 +29,7 @@ internal sealed record ClassCurve(int Model, int Label, StudyReplay Replay)
     public static ClassCurve Of(EvaluationState state, int model, int label, double[][]? sums)
     {
         var analysis = new CurveAnalysis(state.Request.MinRows, examples: (long)state.Totals[model][0].Count);
-        var stored = new StudyState(StudyState.Current, analysis.Question, state.Parties, sums ?? [new double[1]])
-        {
-            Revision = StudyState.CurrentRevision,
-        };
+        var stored = StudyState.Of(analysis.Question) with { Parties = state.Parties, Sums = sums ?? [new double[1]] };
         return new ClassCurve(model, label, StudyReplay.Run(stored, analysis));
     }
 

@@ -17,7 +17,7 @@ internal sealed record EvaluationState(int Format, EvaluationRequest Request)
     /// <summary>The sites that must contribute to a figure.</summary>
     public int MinSites { get; init; }
 
-    /// <summary>Whether the census also counts how sites have measured. An earlier server would misread those counts.</summary>
+    /// <summary>Selects nothing. It is part of the first state, whose hash identifies a stored run.</summary>
     public bool HasRemarks { get; init; }
 
     /// <summary>The sum of the sites' keyed digests of their results, which every round must repeat.</summary>
@@ -48,7 +48,7 @@ internal sealed record EvaluationState(int Format, EvaluationRequest Request)
     [JsonIgnore]
     public int CurveSteps => Curves.Select(sums => sums.Length).DefaultIfEmpty().Max();
 
-    /// <exception cref="InvalidDataException">The content is not a state of this release.</exception>
+    /// <exception cref="InvalidDataException">The content is not such a state.</exception>
     public static EvaluationState In(ReadOnlyMemory<byte> content)
     {
         try

@@ -7,7 +7,7 @@ namespace DemoFl.Analytics.Evaluations;
 /// <param name="WithOneClass">The sites whose examples are all of one class.</param>
 internal sealed record ModelCensus(long[] Sites, bool[] IsShown, int Classes, long WithOneClass)
 {
-    /// <summary>The last word holds four counts of sites. Earlier nodes write only the lowest.</summary>
+    /// <summary>The last word holds four counts of sites.</summary>
     private const int CountBits = 16;
 
     /// <summary>The sites that have used untrained local tensors.</summary>
@@ -28,13 +28,9 @@ internal sealed record ModelCensus(long[] Sites, bool[] IsShown, int Classes, lo
         long[] has = Array.ConvertAll(site.Figures, figure => figure.Count > 0 ? 1L : 0);
         var examples = has.Select(mark => mark * Math.Min(site.Examples, state.Request.MinRows));
         long counts = Mark(site.Scores is { HasOneClass: true }, 0);
-        if (state.HasRemarks)
-        {
-            counts += Mark(site.HasUntrainedLocal, 1);
-            counts += Mark(site.Unit == AccuracyUnit.Percent, 2);
-            counts += Mark(site.Unit == AccuracyUnit.Unstated, 3);
-        }
-
+        counts += Mark(site.HasUntrainedLocal, 1);
+        counts += Mark(site.Unit == AccuracyUnit.Percent, 2);
+        counts += Mark(site.Unit == AccuracyUnit.Unstated, 3);
         return [.. has, .. examples, classes, classes * classes, counts];
     }
 

@@ -46,10 +46,10 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
 
         log.Record(order, query);
         long[] counts = HistogramParty.Count(state, table[0], cancellation);
-        return log.Answer(state.SignalsPersons ? WithPersons(counts, state, table) : counts);
+        return log.Answer(WithPersons(counts, state, table));
     }
 
-    /// <inheritdoc cref="HistogramState.SignalsPersons"/>
+    /// <summary>Each bin's word also has its rows that repeat a person, and the last word a <see cref="PersonSignal"/>.</summary>
     private static long[] WithPersons(long[] counts, HistogramState state, OwnerTable table)
     {
         double[] values = table[0];

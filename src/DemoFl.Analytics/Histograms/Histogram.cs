@@ -76,10 +76,10 @@ public sealed class Histogram : IRoundSubject
         long[] counts = sum.Integers();
         long[] persons = [.. counts];
         long emptySites = 0;
-        if (current is { SignalsPersons: true, Parties: { } parties })
+        if (current.Parties is { } parties)
         {
             emptySites = PersonSignal.TakeEmptySites(ref counts[^1], parties.Length);
-            current = current with { Persons = PersonSignal.TakeFrom(ref counts[^1], parties.Length) };
+            current = current with { Persons = PersonSignal.TakeFrom(ref counts[^1]) };
             var unpacked = Array.ConvertAll(counts, PersonSignal.Unpack);
             counts = Array.ConvertAll(unpacked, bin => bin.Lower);
             persons = Array.ConvertAll(unpacked, bin => bin.Lower - bin.Upper);
@@ -96,7 +96,7 @@ public sealed class Histogram : IRoundSubject
         {
             if (IsAudited && current.Parties is null)
             {
-                return current with { Parties = QueryLevels.PartiesOf(order), SignalsPersons = true };
+                return current with { Parties = QueryLevels.PartiesOf(order) };
             }
 
             bool isRangeSearch = current.Edges.AsSpan().SequenceEqual(Powers);
@@ -235,13 +235,7 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
     /// <summary>Without a level: the parties that counted for the range. Others' bins would differ from theirs by a site's.</summary>
     public string[]? RangeParties { get; init; }
 
-    /// <summary>
-    /// Level audited, after the dry run: each bin's word also has its rows that repeat a person, and the last a <see cref="PersonSignal"/>.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool SignalsPersons { get; init; }
-
-    /// <summary>The findings of that signal.</summary>
+    /// <summary>Level audited: the findings of the <see cref="PersonSignal"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PersonFindings Persons { get; init; }
 

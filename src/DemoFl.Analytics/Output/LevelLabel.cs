@@ -8,7 +8,6 @@ internal static class LevelLabel
     public static TaskResult AtLevel(this TaskResult result, Protection level, int sites)
     {
         result.Details["sites"] = sites;
-        result = level == Protection.Release2 ? result with { Diagnostics = [.. result.Diagnostics, Release2Rounds.Warning] } : result;
         return result.Labelled(QueryLevels.NameOf(level), $"{sites} sites; protection level {QueryLevels.NameOf(level)}.");
     }
 

@@ -26,7 +26,7 @@ internal static class StatisticsResult
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),
         };
-        return WithPersons(result, plan).AtLevel(plan.State.Level.ToProtection(), plan.State.Parties.Length);
+        return WithPersons(result, plan).AtLevel(plan.State.Protection, plan.State.Parties.Length);
     }
 
     private static TaskResult WithPersons(TaskResult result, StatisticsPlan plan)
@@ -37,12 +37,8 @@ internal static class StatisticsResult
             return result.With([], $"The rows are of {persons:N0} persons. {UnitOfCounts}");
         }
 
-        if (plan.State.Persons.HasFlag(PersonFindings.Repeats))
-        {
-            result = result.With([], $"Some persons have several rows. {UnitOfCounts}");
-        }
-
-        return plan.State.Persons.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;
+        bool hasRepeats = plan.State.Persons == PersonFindings.Repeats;
+        return hasRepeats ? result.With([], $"Some persons have several rows. {UnitOfCounts}") : result;
     }
 
     private static IEnumerable<Diagnostic> Warnings(StatisticsPlan plan, TableStatistics statistics)

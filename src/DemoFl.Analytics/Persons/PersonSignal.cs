@@ -1,27 +1,17 @@
 namespace DemoFl.Learning;
 
 /// <summary>The part of a <see cref="PersonSignal"/> that is stored and sent to the parties.</summary>
-[Flags]
 internal enum PersonFindings
 {
     None = 0,
 
     /// <summary>Some site's table has several rows for a person.</summary>
     Repeats = 1,
-
-    /// <summary>Some site counts rows, and knows no round that counts persons.</summary>
-    EarlierNode = 2,
 }
 
-/// <summary>
-/// Tells the coordinator whether the sites count persons, and whether their tables repeat any. It travels in the upper half of a count,
-/// which an earlier node leaves empty, so such a node can answer the same round.
-/// </summary>
+/// <summary>Tells the coordinator whether the sites' tables repeat persons. It travels in the upper half of a count.</summary>
 internal static class PersonSignal
 {
-    public const string EarlierNodeNote =
-        "A site's node is of an earlier release, so minimum counts refer to rows there, and not to persons.";
-
     private const int CountBits = 32;
     private const int SiteBits = 16;
 
@@ -29,15 +19,13 @@ internal static class PersonSignal
     private const int EmptySite = 1 << (SiteBits / 2);
 
     /// <summary>A site's count with its signal. The signal depends on the whole table, so no question can aim it at a person.</summary>
-    public static long AddTo(long count, OwnerTable table) => Pack(count, table.Persons is null ? 1 : 1 + (1L << SiteBits));
+    public static long AddTo(long count, OwnerTable table) => Pack(count, table.Persons is null ? 0 : 1L << SiteBits);
 
-    /// <summary>Takes the signals out of the sum of this many sites' counts.</summary>
-    public static PersonFindings TakeFrom(ref long sum, int sites)
+    /// <summary>Takes the signals out of the sum of the sites' counts.</summary>
+    public static PersonFindings TakeFrom(ref long sum)
     {
         (sum, long signals) = Unpack(sum);
-        var (repeating, counting) = Math.DivRem(signals, 1L << SiteBits);
-        var findings = repeating > 0 ? PersonFindings.Repeats : PersonFindings.None;
-        return counting < sites ? findings | PersonFindings.EarlierNode : findings;
+        return signals >> SiteBits > 0 ? PersonFindings.Repeats : PersonFindings.None;
     }
 
     /// <summary>Adds to a signal that its site has no values, if the number of sites leaves room for that.</summary>

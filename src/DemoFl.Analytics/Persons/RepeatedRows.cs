@@ -5,7 +5,7 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Counts a question's persons, and keeps its method from taking the rows of one person as independent.</summary>
 internal static class RepeatedRows
 {
-    /// <summary>Adds the persons to the counts of rows. It asks for nothing if no table has repeats, or a node cannot count them.</summary>
+    /// <summary>Adds the persons to the counts of rows. It asks for nothing if no table has repeats.</summary>
     public static async Task<CohortCounts> CountPersonsAsync(PooledSums sums, CohortCounts counts)
     {
         if (counts.PersonFindings != PersonFindings.Repeats)
@@ -30,20 +30,10 @@ internal static class RepeatedRows
             return study;
         }
 
-        string counts = study.Counts.Persons is { } persons
-            ? $"({study.Counts.Rows:N0} rows of {persons:N0} persons)"
-            : "in a site's table";
-        string finding = $"persons have several rows {counts}";
+        string finding = $"persons have several rows ({study.Counts.Rows:N0} rows of {study.Counts.Persons:N0} persons)";
         if (study.State.Question.IndependentRows)
         {
             study.Diagnostics.Add(StudyCodes.PersonsRepeat.Of($"Some {finding}. These count as independent, as the job says."));
-            return study;
-        }
-
-        if (!study.Rules.RefusesMisreadings)
-        {
-            string text = $"Some {finding}. These count as independent, so intervals and p-values can be much too small. Ask again.";
-            study.Diagnostics.Add(StudyCodes.PersonsRepeat.Of(text) with { Severity = DiagnosticSeverity.Warning });
             return study;
         }
 
@@ -65,7 +55,7 @@ internal static class RepeatedRows
             result.Details["persons"] = counts.Persons;
         }
 
-        return counts.PersonFindings.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;
+        return result;
     }
 
     /// <summary>
@@ -79,11 +69,6 @@ internal static class RepeatedRows
         if (unit is null && intervals is null)
         {
             return true;
-        }
-
-        if (!study.Counts.CountsPersons)
-        {
-            return false;
         }
 
         var variable = unit ?? intervals!.Oriented(study).Event;

@@ -104,7 +104,7 @@ internal sealed class PlanEvaluation
 
     private string? Rehearse(PlannedQuestion question, DisclosurePreview preview)
     {
-        var state = PlanState.Of(_plan) with { Parties = _plan.Sites, Revision = StudyState.CurrentRevision };
+        var state = PlanState.Of(_plan) with { Parties = _plan.Sites };
         try
         {
             var replay = StudyReplay.Run(state.StateOf(question, []));

@@ -219,7 +219,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             throw new UnapprovedException(objection);
         }
 
-        var answer = await question.Party.AnswerAsync(inner, own, change: null, cancellation);
+        var answer = await question.Party.AnswerAsync(inner, own, cancellation);
         if (question.UncheckedVersion is { } approved)
         {
             var version = await HeavyWork.OnThreadOfItsOwn(() => TableVersion.Of(Offer, source(), cancellation));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 
@@ -35,16 +36,17 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
 
     public static PlanState Of(StudyPlan plan) => new(StudyState.Current, plan, [], [], []);
 
-    /// <exception cref="InvalidDataException">The content is not a plan's state of this release.</exception>
+    /// <exception cref="InvalidDataException">The content is not a plan's state, or cannot be continued.</exception>
     public static PlanState In(ReadOnlyMemory<byte> content) => Find(content) ?? throw StudyState.Invalid();
 
-    /// <summary>Null if the content is not a plan's state of this release.</summary>
+    /// <summary>Null if the content is not a plan's state.</summary>
+    /// <exception cref="InvalidDataException">The plan cannot be continued.</exception>
     public static PlanState? Find(ReadOnlyMemory<byte> content)
     {
         try
         {
             return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state
-                ? state
+                ? StudyMigration.Open(state)
                 : null;
         }
         catch (JsonException)
@@ -57,9 +59,10 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     public StudyState StateOf(PlannedQuestion planned, double[][] sums)
     {
         var parties = Plan.Sites is [] ? Parties : planned.Sites.Select(site => Parties[Array.IndexOf(Plan.Sites, site)]);
-        return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums)
+        return StudyState.Of(Plan.QuestionOf(planned)) with
         {
-            Revision = Revision,
+            Parties = [.. parties.Order(StringComparer.Ordinal)],
+            Sums = sums,
             Notes = Plan.Notes,
             MinSites = Plan.NamedKMin,
         };

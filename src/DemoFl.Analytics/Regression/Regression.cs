@@ -49,10 +49,8 @@ public sealed record Regression(
     /// <exception cref="InvalidDataException">The file is not a regression state, or the run has no result.</exception>
     public static Regression Read(string path)
     {
-        byte[] content = File.ReadAllBytes(path);
-        var fitted = StudyState.Find(content) is { Question.Task: TargetRegression.Name } state
-            ? (StudyReplay.Run(state).Findings as RegressionFindings)?.Model
-            : Release3Regression.In(content).Fitted;
+        var state = StudyState.In(File.ReadAllBytes(path));
+        var fitted = (StudyReplay.Run(state).Findings as RegressionFindings)?.Model;
         return fitted ?? throw new InvalidDataException($"{path} has no regression yet; continue with --resume.");
     }
 

@@ -15,21 +15,18 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-12;
 
-    /// <summary>The sites without rows share a word with the incomplete rows, so that nodes of release 4 can answer. They send 0.</summary>
+    /// <summary>The sites without rows share a word with the incomplete rows.</summary>
     private const long EmptySite = 1L << 36;
 
     public RegressionPlan Plan => plan;
 
     /// <summary>The number of rows n.</summary>
-    public long Rows => (long)Math.Abs(moments[0]);
-
-    /// <summary>Whether every node has marked its count. The rows are then stored as a negative number, which release 6 refuses.</summary>
-    public bool IsMarkedByAll => moments[0] < 0;
+    public long Rows => (long)moments[0];
 
     /// <summary>The exact number of incomplete rows, if the plan reveals it.</summary>
     public long Incomplete => (long)moments[1] % EmptySite;
 
-    /// <summary>The number of sites without rows, if they were counted.</summary>
+    /// <summary>The number of sites without rows.</summary>
     public long EmptySites => (long)moments[1] / EmptySite;
 
     /// <summary>The log-likelihood of the saturated model.</summary>
@@ -101,11 +98,6 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// </summary>
     public sealed record Moments(RegressionPlan Plan) : StudyRound(5 + (2 * Plan.Numbers.Length), IsExact: true)
     {
-        public bool CountsEmptySites { get; init; }
-
-        /// <summary>Whether nodes mark their count of rows, to say that they know the round of <see cref="MissingRows"/>.</summary>
-        public bool IsMarked { get; init; }
-
         /// <summary>With fewer sites that have rows, the question is refused, and only the counts are stored.</summary>
         public int MinSites { get; init; }
 
@@ -113,9 +105,8 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 
         public override long[] Answer(StudyRows rows)
         {
-            long marked = PersonSignal.Pack(rows.Count, IsMarked ? 1 : 0);
-            long[] answer = [marked, Plan.RevealsIncomplete ? rows.Missing : 0, .. new long[Words - 2]];
-            answer[1] += CountsEmptySites && rows.Count == 0 ? EmptySite : 0;
+            long[] answer = [rows.Count, Plan.RevealsIncomplete ? rows.Missing : 0, .. new long[Words - 2]];
+            answer[1] += rows.Count == 0 ? EmptySite : 0;
             foreach (var (index, term) in Plan.Numbers.Select(column => Plan.Columns[column].Term).Append(Plan.Target).Index())
             {
                 // ValuesOf would keep a second copy of every input, which the later rounds do not read.
@@ -131,17 +122,15 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 
         public override double[] Decode(long[] sum)
         {
-            var (count, marks) = PersonSignal.Unpack(sum[0]);
-            long rows = marks == Plan.Screening.Sites ? -count : count;
             if (Plan.Screening.Sites - (sum[1] / EmptySite) < MinSites)
             {
-                return [rows, sum[1], .. new double[Values - 2]];
+                return [sum[0], sum[1], .. new double[Values - 2]];
             }
 
             var columns = sum[2..^ExactSum.Words].Chunk(ColumnMoments.Words).Select(words => ColumnMoments.Read(words));
             double[] scales = [.. columns.SelectMany(column => new[] { column.Mean, column.Deviation })];
             double likelihood = RealOf(sum[^ExactSum.Words..]);
-            return [rows, sum[1], .. scales, likelihood];
+            return [sum[0], sum[1], .. scales, likelihood];
         }
     }
 }

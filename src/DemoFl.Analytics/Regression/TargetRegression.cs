@@ -73,6 +73,14 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         return new StudyQuestion(Name, schema.ToJson(), IsStrict: true, minRows) { Inputs = inputs, Family = name };
     }
 
+    /// <summary>The longest answer of any round, in 64-bit words.</summary>
+    public static int LongestAnswer(StudyQuestion question)
+    {
+        var plan = new RegressionPlan(question, new Screening(Protection.Strict, Sites: 1));
+        int width = Math.Min(RegressionPlan.MaxCoefficients, 1 + plan.Terms.Sum(term => Math.Max(1, term.Levels.Length)));
+        return Math.Max(new RegressionCounts(plan).Words, ExactSum.Words * (3 + width) * (1 + width));
+    }
+
     public override RowSelection Select(Study study, OwnerTable table, QueryLog log, RoundOrder order, RowSelection? previous) =>
         previous is not null && study.Sums.Next is StudyRound.Reals ? previous : RegressionRows.Select(_plan, table, log, order, previous);
 
@@ -99,28 +107,19 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         RowExpression[] design = [.. RegressionScales.Unscaled(_plan), .. target.HasLevels ? [target] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
         await study.LoggedWeights.DeclareAsync();
-        var moments = new RegressionScales.Moments(_plan)
-        {
-            CountsEmptySites = study.Rules.RequiresSitesWithRows,
-            IsMarked = study.Rules.OffersFurtherCounts && study.SmallCells.IsEnough(_plan.IncompleteCount),
-            MinSites = SitesWithRows.NeededBy(study),
-        };
+        var moments = new RegressionScales.Moments(_plan) { MinSites = SitesWithRows.NeededBy(study) };
         var scales = new RegressionScales(_plan, await study.Sums.AskAsync(moments));
         Refuse(scales.Refusal);
         long sitesWithRows = _plan.Screening.Sites - scales.EmptySites;
         SitesWithRows.Check(study, sitesWithRows);
-        await MissingRows.WarnAsync(study, _plan.IncompleteCount, scales.IsMarkedByAll);
+        await MissingRows.WarnAsync(study, _plan.IncompleteCount);
         var fit = scales.Begin();
         await NewtonRounds.IterateAsync(study, [fit], scales.SumsOf);
         var regression = Regression.Of(scales, fit);
         study = study.With(await RepeatedRows.CountPersonsAsync(study.Sums, study.Counts with { Rows = scales.Rows }));
         study = await RepeatedRows.CheckAsync(study);
         var result = RegressionResult.Of(regression, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Diagnostics);
-        if (moments.CountsEmptySites && !study.Counts.PersonFindings.HasFlag(PersonFindings.EarlierNode))
-        {
-            result.Details[SitesWithRows.Field] = sitesWithRows;
-        }
-
+        result.Details[SitesWithRows.Field] = sitesWithRows;
         if (study.Counts.HasRepeats && study.IsStrict)
         {
             result = result.With([], "Approximate counts are of persons, and exact ones of rows.");

@@ -24,13 +24,7 @@ internal enum AnswerPart
     /// <summary>The count of rows that have this column but not all correlated columns.</summary>
     Incomplete,
 
-    /// <summary>Release 2: non-empty flags for <see cref="Levels"/>: 0 for an empty category, otherwise a random word.</summary>
-    AnyOfLevels,
-
-    /// <summary>Release 2: non-empty flags for <see cref="Crossed"/>.</summary>
-    AnyOfCrossed,
-
-    /// <summary>The non-empty flag for <see cref="Incomplete"/>.</summary>
+    /// <summary>The non-empty flag for <see cref="Incomplete"/>: 0 if there is no such row, otherwise a random word.</summary>
     AnyIncomplete,
 
     /// <summary>A column's sum and sum of squares.</summary>
@@ -66,7 +60,7 @@ internal enum AnswerPart
     /// <summary>Level strict: the rows that <see cref="RowSuppression"/> has dropped from the correlations.</summary>
     Dropped,
 
-    /// <summary>The number of persons, if a table repeats any and every node counts them.</summary>
+    /// <summary>The number of persons, if a table repeats any.</summary>
     Persons,
 }
 

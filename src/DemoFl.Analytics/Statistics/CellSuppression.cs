@@ -75,7 +75,7 @@ internal sealed class CellSuppression
 
     private bool IsAudited => _plan.State.Level == ProtectionLevel.Audited;
 
-    private bool IsStrict => _plan.State.Level == ProtectionLevel.Strict;
+    private bool IsStrict => !IsAudited;
 
     /// <summary>
     /// Whether a column's exact value count is revealed. It implies the missing count, even a small one, but the mean requires it.
@@ -153,12 +153,7 @@ internal sealed class CellSuppression
             return [.. _plan.FineOf(AnswerPart.ScreenedField, field)[1..].ToArray().Select(verdict => verdict != 0)];
         }
 
-        if (IsStrict)
-        {
-            return OpenLevels(noised, [.. Enumerable.Repeat(1L, noised.Length)], _least);
-        }
-
-        return OpenLevels(noised, _plan.FineOf(AnswerPart.AnyOfLevels, field), _least);
+        return OpenLevels(noised, [.. Enumerable.Repeat(1L, noised.Length)], _least);
     }
 
     private bool AreAllOpen(int index, int[] pair)
@@ -183,11 +178,6 @@ internal sealed class CellSuppression
 
         bool IsEmpty(int cell)
         {
-            if (!IsStrict)
-            {
-                return _plan.FineOf(AnswerPart.AnyOfCrossed, index)[cell] == 0;
-            }
-
             // Level strict knows only whether a column has missing values, which the last line and the last column count.
             bool isInLastLine = cell / (columns + 1) == lines;
             bool isInLastColumn = cell % (columns + 1) == columns;

@@ -13,7 +13,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
     public long[] Make(CancellationToken cancellation)
     {
         Put(AnswerPart.Rows, 0, column: 0, [Having(_ => true)], _ => 0);
-        if (plan.State is { SignalsPersons: true, Stage: StatisticsStage.Sizes })
+        if (plan.State.Stage == StatisticsStage.Sizes)
         {
             _answer[0] = PersonSignal.AddTo(_answer[0], table);
         }
@@ -98,11 +98,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
 
     private void PutLevels(int field)
     {
-        if (
-            !plan.Parts.Has(AnswerPart.Levels, field)
-            && !plan.Parts.Has(AnswerPart.AnyOfLevels, field)
-            && !plan.Parts.Has(AnswerPart.AnyMissing, field)
-        )
+        if (!plan.Parts.Has(AnswerPart.Levels, field) && !plan.Parts.Has(AnswerPart.AnyMissing, field))
         {
             return;
         }
@@ -114,7 +110,6 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         var persons = table.ByPerson?.Mergeable(levels, LevelOf, plan.State.Least);
         PutValues(field);
         Put(AnswerPart.Levels, field, table.DigestOf(field), persons ?? cells[..levels], level => table.LevelHash(field, level));
-        PutAny(AnswerPart.AnyOfLevels, field, cells.AsSpan(0, levels));
         PutAny(AnswerPart.AnyMissing, field, cells.AsSpan(levels));
     }
 
@@ -163,7 +158,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
 
     private void PutCrossed(int index, int down, int across)
     {
-        if (!plan.Parts.Has(AnswerPart.Crossed, index) && !plan.Parts.Has(AnswerPart.AnyOfCrossed, index))
+        if (!plan.Parts.Has(AnswerPart.Crossed, index))
         {
             return;
         }
@@ -174,7 +169,6 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         var cells = table.ByPerson?.Distinct(lines * width, cellOf) ?? RowsIn(lines * width, cellOf);
         ulong columns = table.DigestOf(down) + table.DigestOf(across);
         Put(AnswerPart.Crossed, index, columns, cells, NoiseKeyOf);
-        PutAny(AnswerPart.AnyOfCrossed, index, cells);
 
         ulong NoiseKeyOf(int cell)
         {

@@ -193,8 +193,8 @@ internal sealed class OwnerTable
         return columns.SetItems(FeaturesOf(fields, All)).SetItems(byPerson);
     }
 
-    /// <summary>The log's entry for an exact histogram of a column; without edges, for one of release 2.</summary>
-    public ExactBins BinsOf(int field, IEnumerable<double>? edges) => ExactBins.Of(_versions[field].Name, _versions[field].Version, edges);
+    /// <summary>The log's entry for an exact histogram of a column.</summary>
+    public ExactBins BinsOf(int field, IEnumerable<double> edges) => ExactBins.Of(_versions[field].Name, _versions[field].Version, edges);
 
     /// <summary>A row set for the question log.</summary>
     public RowSetSketch SketchOf(IEnumerable<int> fields, int[] rows)

@@ -39,10 +39,9 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
     private PartyAnswer Answer(RoundOrder order, StatisticsState state, SiteChangeRound? first, CancellationToken cancellation)
     {
-        bool isDryRun = state.Parties is [] && QueryLevels.Of(order) != Protection.Release2;
-        state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
+        bool isDryRun = state.Parties is [];
         var plan = new StatisticsPlan(state);
-        QueryLevels.Require(order, state.Level.ToProtection(), isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
+        QueryLevels.Require(order, state.Protection, isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
         if (isDryRun && first is null or { Change.Stage: SiteChangeStage.DryRun })
         {
             SmallTable.Decline(source(), plan.Schema, Math.Max(state.Least, least), cancellation);
@@ -56,7 +55,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         source().Project?.RequireColumns(plan.Schema, plan.Fields);
         var (_, log, query) = Read(order, plan, cancellation);
-        query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
+        query = query with { Level = state.Protection, MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
         source().Project?.ChargeQuestion($"{query.Text}\n{query.Version}\n{query.Level} {query.MinRows}\n{ExactGroup.Of(order)}");
@@ -73,7 +72,6 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         if (isExact)
         {
-            Release2Rounds.RequireBins(plan, query.Table, log.Book);
             log.Record(order, query);
         }
 
@@ -157,7 +155,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             _read = null;
             var log = new QueryLog(source());
             var table = log.Read(order, TextOf(plan), plan.Schema, plan.Fields, cancellation);
-            var query = new TableQuery(plan.State.Level.ToProtection(), TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
+            var query = new TableQuery(plan.State.Protection, TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
             var totals = StatisticsWeights.OfTotals(plan, query.Text);
             _read = new Snapshot(
                 plan.State.Schema,

@@ -110,7 +110,7 @@ internal sealed class StatisticsPlan
         State.Parties.Length - (Fine.Has(AnswerPart.EmptySites, field) ? FineOf(AnswerPart.EmptySites, field)[0] : 0);
 
     /// <summary>Whether a column's exact figures would show a site's own numbers, which level strict forbids.</summary>
-    public bool HasTooFewSites(int field) => State.Level == ProtectionLevel.Strict && SitesWith(field) < State.MinSites;
+    public bool HasTooFewSites(int field) => State.Protection == Protection.Strict && SitesWith(field) < State.MinSites;
 
     private bool IsPairOfFactors(int[] pair) => pair.Length == 2 && pair.All(IsFactor);
 
@@ -156,13 +156,10 @@ internal sealed class StatisticsPlan
             return parts;
         }
 
-        if (State.MinSites > 0 && !State.Persons.HasFlag(PersonFindings.EarlierNode))
+        // For a nearly empty column, the count would show that a single person has a value.
+        foreach (int field in Fields.Where(f => Least.IsReachedBy(SizesOf(AnswerPart.Values, f)[0])))
         {
-            // For a nearly empty column, the count would show that a single person has a value.
-            foreach (int field in Fields.Where(f => Least.IsReachedBy(SizesOf(AnswerPart.Values, f)[0])))
-            {
-                parts.Add(AnswerPart.EmptySites, field, 1);
-            }
+            parts.Add(AnswerPart.EmptySites, field, 1);
         }
 
         if (State.Level == ProtectionLevel.Audited)
@@ -171,7 +168,12 @@ internal sealed class StatisticsPlan
             return parts;
         }
 
-        State.Rules().AddFlags(this, parts);
+        // Level strict does not ask which cells are empty: the only non-empty cell of a rare category is one person's.
+        foreach (int field in State.Crossed.SelectMany(pair => pair).Distinct())
+        {
+            parts.Add(AnswerPart.AnyMissing, field, 1);
+        }
+
         parts.Add(AnswerPart.Complete, 0, 1);
         foreach (int field in Compared)
         {
@@ -180,12 +182,6 @@ internal sealed class StatisticsPlan
         }
 
         return parts;
-    }
-
-    /// <summary>Level strict does not ask which cells are empty: the only non-empty cell of a rare category is one person's.</summary>
-    public void AddMissingFlags(AnswerParts parts)
-    {
-        State.Crossed.SelectMany(pair => pair).Distinct().ToList().ForEach(field => parts.Add(AnswerPart.AnyMissing, field, 1));
     }
 
     /// <summary>Adds one word per bin, plus the row count so that the answer is never empty.</summary>

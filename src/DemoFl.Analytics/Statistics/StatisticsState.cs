@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Migration;
 using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
@@ -32,19 +33,18 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
 {
     public StatisticsStage Stage { get; init; }
 
-    /// <summary>The protection level; null for the rounds of release 2, and before a query without a named level has begun.</summary>
+    /// <summary>The level that the job names; null for the default, which is strict.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProtectionLevel? Level { get; init; }
 
-    /// <summary>Whether the first count carries a <see cref="PersonSignal"/>. The dry run sets it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool SignalsPersons { get; init; }
+    [JsonIgnore]
+    public Protection Protection => Level == ProtectionLevel.Audited ? Protection.Audited : Protection.Strict;
 
-    /// <summary>The findings of that signal.</summary>
+    /// <summary>The findings of the <see cref="PersonSignal"/> in the first count.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PersonFindings Persons { get; init; }
 
-    /// <summary>The sites that a column's exact figures need at level strict. The dry run sets it; 0 under earlier servers.</summary>
+    /// <summary>The sites that a column's exact figures need at level strict. The dry run sets it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int MinSites { get; init; }
 
@@ -71,6 +71,7 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
     {
         try
         {
+            StatisticsMigration.RequireResumable(content);
             var state = JsonSerializer.Deserialize(content.Span, StatisticsStateJson.Default.StatisticsState);
             return state is not null && state.IsValid() ? state : throw new InvalidDataException("The statistics query is invalid.");
         }

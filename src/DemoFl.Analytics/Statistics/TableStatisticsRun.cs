@@ -26,9 +26,9 @@ public sealed class TableStatisticsRun : IRoundSubject
     private const int MaxSearchRounds = 5;
 
     /// <inheritdoc/>
-    public string Name => QueryLevels.SubjectOf(Subject, Level);
+    public string Name => QueryLevels.SubjectOf(Subject, Level ?? ProtectionLevel.Strict);
 
-    /// <summary>The level that the job names, as in its first state; null for strict with a fallback to release 2.</summary>
+    /// <summary>The level that the job names, as in its first state; null for the default, which is strict.</summary>
     internal ProtectionLevel? Level { get; init; }
 
     /// <summary>The job's k-min, if it names one.</summary>
@@ -83,20 +83,14 @@ public sealed class TableStatisticsRun : IRoundSubject
     public NextStep Next(SubjectState state)
     {
         var plan = new StatisticsPlan(StatisticsState.In(state.Content));
-        var level = plan.State.Level;
         string[] parties = plan.State.Parties;
         if (plan.State.Stage == StatisticsStage.Done)
         {
             return new NextStep.End(true, $"{TableStatistics.Of(plan).Rows} rows counted");
         }
 
-        if (parties is [])
-        {
-            return new NextStep.Ask(QueryLevels.DryRun(Subject, level, state, plan.Parts.Length, parties));
-        }
-
-        string subject = QueryLevels.SubjectOf(Subject, level);
-        return new NextStep.Ask(QueryLevels.Question(subject, state, plan.Parts.Length, parties));
+        int length = parties is [] ? QueryLevels.DryRunLength : plan.Parts.Length;
+        return new NextStep.Ask(QueryLevels.Question(Name, state, length, parties));
     }
 
     /// <inheritdoc/>
@@ -112,14 +106,12 @@ public sealed class TableStatisticsRun : IRoundSubject
 
         var next = plan.State.Stage switch
         {
-            _ when plan.State.Parties is [] && Declarations.Of(order).Level is { } level => plan.State with
+            _ when plan.State.Parties is [] => plan.State with
             {
-                Level = level,
-                SignalsPersons = true,
                 MinSites = Math.Min(MinSites ?? Study.DefaultMinSites, parties.Length),
                 Parties = parties,
             },
-            StatisticsStage.Sizes => AfterSizes(plan, answer, parties),
+            StatisticsStage.Sizes => AfterSizes(plan, answer),
             StatisticsStage.Look => AfterLook(plan, answer),
             StatisticsStage.Fine => plan.State with
             {
@@ -155,7 +147,6 @@ public sealed class TableStatisticsRun : IRoundSubject
 
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
-        var rules = plan.State.Rules();
         var closer = plan.Numbers.Select(CloserGridOf).ToArray();
         if (plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null))
         {
@@ -171,26 +162,24 @@ public sealed class TableStatisticsRun : IRoundSubject
 
         long[] CountsOf(int field) => answer[plan.Parts[AnswerPart.Numbers, field]];
 
-        double[]? CloserGridOf(int field) => rules.CloserGrid(plan.GridOf(field), CountsOf(field), plan.Least, IsInteger(plan, field));
+        double[]? CloserGridOf(int field) => plan.GridOf(field).Closer(CountsOf(field), plan.Least, IsInteger(plan, field));
 
-        double[] FineGridOf(int field) => rules.FineGrid(plan.GridOf(field), CountsOf(field), plan.Least, IsInteger(plan, field));
+        double[] FineGridOf(int field) => plan.GridOf(field).Fine(CountsOf(field), plan.Least, IsInteger(plan, field));
     }
 
     private static bool IsInteger(StatisticsPlan plan, int field) => plan.Schema.Fields[field].Type == FieldType.Integer;
 
-    private static StatisticsState AfterSizes(StatisticsPlan plan, long[] answer, string[] parties)
+    private static StatisticsState AfterSizes(StatisticsPlan plan, long[] answer)
     {
-        var least = new SmallestCount(plan.State.Least, parties.Length);
-        var persons = plan.State.SignalsPersons ? PersonSignal.TakeFrom(ref answer[0], parties.Length) : PersonFindings.None;
+        var persons = PersonSignal.TakeFrom(ref answer[0]);
         return plan.State with
         {
             Persons = persons,
             Stage = StatisticsStage.Look,
-            Parties = parties,
             Sizes = answer,
             Grids = [.. plan.Numbers.Select(f => GridOf(f, answer[plan.Parts[AnswerPart.Numbers, f]]))],
         };
 
-        double[] GridOf(int field, long[] powers) => plan.State.Rules().FirstGrid(powers, least, IsInteger(plan, field));
+        double[] GridOf(int field, long[] powers) => NumberGrid.Look(powers, plan.Least, IsInteger(plan, field));
     }
 }

@@ -16,7 +16,7 @@ internal static class IsolationTest
     public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others, SiteStrata? strata = null)
     {
         RowExpression[] paired = [.. design.Concat(others).Where(column => !column.Fields.IsEmpty).DistinctBy(column => column.Key)];
-        if (!study.IsStrict || !study.Rules.TestsIsolatedRows || paired.Length < 2)
+        if (!study.IsStrict || paired.Length < 2)
         {
             return;
         }

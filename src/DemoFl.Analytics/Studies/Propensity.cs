@@ -87,7 +87,7 @@ internal sealed class Propensity
 
         if (question.Estimand is not (null or Att))
         {
-            throw new ExpressionException(question.Estimand, "this estimand is of a later release; upgrade the node");
+            throw new ExpressionException(question.Estimand, $"the estimand must be {Ate} or {Att}");
         }
 
         // A schema's order of categories does not say which of them is the treatment.

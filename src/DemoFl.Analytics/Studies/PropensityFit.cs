@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -8,8 +7,6 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Weight">Each row's truncated weight, which only its site can compute.</param>
 internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight)
 {
-    private const string EarlierNode = "a node of an earlier release does not know estimand att; upgrade it, or leave the key out";
-
     /// <summary>The sentences on the weights, with which a result's notes begin.</summary>
     public string[] Notes { get; private init; } = [];
 
@@ -32,29 +29,9 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
 
     public static async Task<PropensityFit> RunAsync(Study study, Propensity stated)
     {
-        if (study.Counts.ChecksSites)
-        {
-            var stratified = stated.StratifiedLike(study.Analysis.Strata);
-            long sitesWithBothArms = await CountSitesWithBothArmsAsync(study, stratified);
-            return await FitAsync(study, stratified, sitesWithBothArms);
-        }
-
-        if (stated.IsOfTreated)
-        {
-            throw new StudyRefusal(EarlierNode);
-        }
-
-        if (study.Analysis.Strata is not null)
-        {
-            study.Diagnostics.Add(
-                StudyCodes.PropensityPooled.Of(
-                    "A node or the stored run is of an earlier release, so the weights balance the pooled rows, while the model "
-                        + "compares within sites. If sites prescribe differently, that can create an effect. Upgrade, and ask again."
-                )
-            );
-        }
-
-        return await FitAsync(study, stated, sitesWithBothArms: null);
+        var stratified = stated.StratifiedLike(study.Analysis.Strata);
+        long sitesWithBothArms = await CountSitesWithBothArmsAsync(study, stratified);
+        return await FitAsync(study, stratified, sitesWithBothArms);
     }
 
     /// <summary>
@@ -91,17 +68,8 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
 
     private static async Task<long> CountSitesWithBothArmsAsync(Study study, Propensity propensity)
     {
-        // An earlier node ignores the key estimand, and would compute other weights. It is the one that does not mark its count.
-        int mark = propensity.IsOfTreated ? 1 : 0;
-        var round = new StudyRound.Counts(1, IsExact: true, rows =>
-            [PersonSignal.Pack(propensity.StrataWithBothArms(rows).Any() ? 1 : 0, mark)]
-        );
-        var (sites, marks) = PersonSignal.Unpack((long)(await study.Sums.AskAsync(round))[0]);
-        if (marks != mark * study.State.Parties.Length)
-        {
-            throw new StudyRefusal(EarlierNode);
-        }
-
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [propensity.StrataWithBothArms(rows).Any() ? 1 : 0]);
+        long sites = (long)(await study.Sums.AskAsync(round))[0];
         if (propensity.Model.Strata is not { } strata)
         {
             return sites;
@@ -116,8 +84,8 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
         return sites;
     }
 
-    /// <summary>Fits the model, and checks its weights. The sites are null if a node could not count them.</summary>
-    private static async Task<PropensityFit> FitAsync(Study study, Propensity propensity, long? sitesWithBothArms)
+    /// <summary>Fits the model, and checks its weights.</summary>
+    private static async Task<PropensityFit> FitAsync(Study study, Propensity propensity, long sitesWithBothArms)
     {
         var logistic = propensity.Model;
         double bound = propensity.MaxWeight;
@@ -164,7 +132,7 @@ internal sealed record PropensityFit(Propensity Propensity, RowExpression Weight
         };
     }
 
-    private string[] NotesOn(double effectiveSize, long? sitesWithBothArms, int asked)
+    private string[] NotesOn(double effectiveSize, long sitesWithBothArms, int asked)
     {
         string weighting = Propensity.IsOfTreated
             ? $"Controls are weighted by their odds of treatment, from {Formula}; their"

@@ -16,22 +16,18 @@ internal sealed record Study
     {
         State = state;
         Analysis = analysis;
-        Rules = Release3Study.RulesOf(state);
         Cohort = new Cohort(analysis);
-        Sums = new PooledSums(state, PooledSums.MaxWordsOf(analysis, Cohort), Rules.SignalsPersons);
+        Sums = new PooledSums(state, PooledSums.MaxWordsOf(analysis, Cohort));
         Counts = CohortCounts.BeforeCounting(state);
         SmallCells = new SmallCellRules(state, Cohort.Unit, Counts);
         Labels = new StudyLabels(analysis.Schema, state.Notes);
         InformingSites = new InformingSites(state, MinSites, Sums, Diagnostics);
-        LoggedWeights = new LoggedWeights(analysis, Cohort, Sums, hasDryRun: IsStrict && Rules.TestsDeclaredWeights);
+        LoggedWeights = new LoggedWeights(analysis, Cohort, Sums, hasDryRun: IsStrict);
     }
 
     public StudyState State { get; }
 
     public Analysis Analysis { get; }
-
-    /// <summary>The rules of the release that began the question.</summary>
-    public StudyRules Rules { get; }
 
     /// <summary>The definition of the question's rows, which follows from its text alone.</summary>
     public Cohort Cohort { get; }

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Migration;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -63,8 +64,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     }
 
     /// <summary>Answers a pooled round of a state that the caller has derived, as for a question of a plan.</summary>
-    public Task<PartyAnswer> AnswerAsync(RoundOrder order, StudyState state, SiteChangeRound? change, CancellationToken cancellation) =>
-        InTurnAsync(order, state, replay => Answer(change?.DryRun ?? (SubjectOrder)order, replay, change, cancellation));
+    public Task<PartyAnswer> AnswerAsync(RoundOrder order, StudyState state, CancellationToken cancellation) =>
+        InTurnAsync(order, state, replay => Answer((SubjectOrder)order, replay, change: null, cancellation));
 
     /// <summary>The site's own figures of an answered question; null unless they are of the data that this party has summed.</summary>
     public OwnPart? OwnPartOf(SubjectOrder order, StudyFindings findings, CancellationToken cancellation)
@@ -140,8 +141,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var question = study.State.Question;
         var round = replay.Next ?? throw new NoAnswerException(replay.Refusal ?? "the question has been answered");
         bool isFirst = study.State.Sums is [];
-        bool offersFormat = isFirst && order.Length == Release3Study.OfferLength;
-        if (order.Length != round.Words && !offersFormat)
+        if (order.Length != round.Words)
         {
             throw Contradiction(order);
         }
@@ -159,10 +159,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             return log.Begin(change, query, selection.Digest);
         }
 
-        // The first round sends zeros, and fixes the format of the others.
+        // The first round sends zeros.
         if (!isFirst)
         {
-            log.Formats.Enter(order, selection.Query, StudyFormats.Of(study));
             log.Steps.Enter(order, selection.Query, study);
             _release.NotePooled(order);
             _summed = (question, selection.Digest);
@@ -211,7 +210,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
 
         var query = _snapshot!.Selection!.Query;
-        string terms = $"question: {StudyState.Of(state.Question).ToState().Hash}\nsites: {ExactGroup.Of(order)}\n";
+        string terms = $"question: {FirstStates.Of(state.Question).Hash}\nsites: {ExactGroup.Of(order)}\n";
         string[] columns = [.. query.Fields.Select(query.Table.NameOf)];
         var persons = DisclosurePreview.PersonsIn(query.Table, query.Rows);
         var request = SiteOwner.RequestOf(terms, query.Text, persons, columns) with { Version = query.Version };

@@ -11,11 +11,6 @@ internal static class StudyProcedure
     {
         await study.Sums.AskAsync(StudyRound.DryRun);
         study.Diagnostics.AddRange(NotationWarnings.OfArguments(study.State.Question.Expressions));
-        if (!study.Rules.SupportsPropensityAndPhTest && study.State.Question is not { Propensity: null, PhTest: null })
-        {
-            throw new StudyRefusal("a node of an earlier release knows neither propensity nor ph-test; upgrade it, or leave the key out");
-        }
-
         if (study.Analysis.CountsOwnRows)
         {
             return study.Counts;
@@ -43,7 +38,7 @@ internal static class StudyProcedure
         var result = RepeatedRows.AddTo(findings.Result, study.Counts);
         if (!analysis.CountsOwnRows)
         {
-            result = study.InformingSites.AddTo(result, study);
+            result = study.InformingSites.AddTo(result);
             result = await CohortFlow.AddAsync(study, result);
             result = WithProvenance(result, study);
         }
@@ -58,13 +53,6 @@ internal static class StudyProcedure
     private static async Task<Study> PrepareAsync(Study study)
     {
         var counts = study.Counts;
-        if (!counts.ChecksSites && study.State.Question is not { HazardRatio: false, Competing: null })
-        {
-            throw new StudyRefusal(
-                "a node of an earlier release knows neither hazard-ratio nor competing; upgrade it, or leave the key out"
-            );
-        }
-
         if (counts.Sites < Math.Min(2, study.State.Parties.Length))
         {
             throw new StudyRefusal(
@@ -79,7 +67,7 @@ internal static class StudyProcedure
         study = study.With(await RepeatedRows.CountPersonsAsync(study.Sums, counts));
         study = await RepeatedRows.CheckAsync(study);
         await UndefinedRows.WarnAsync(study);
-        await MissingRows.WarnAsync(study, counts.Missing.Rows, counts.HasFurtherCounts);
+        await MissingRows.WarnAsync(study, counts.Missing.Rows);
         return study.Analysis.Propensity is { } propensity ? study.With(await PropensityFit.RunAsync(study, propensity)) : study;
     }
 

@@ -33,7 +33,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? Propensity { get; init; }
     public string? MaxWeight { get; init; }
 
-    /// <summary>Null for the default, so that the questions and plans of earlier releases keep their text.</summary>
+    /// <summary>Null for the default.</summary>
     public string? Estimand { get; init; }
 
     public ModelFile? Fitted { get; init; }

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Migration;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
@@ -20,7 +21,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
     /// <summary>Whether the sites are then asked for their own figures.</summary>
     public bool IsBySite { get; init; }
 
-    public SubjectState Begin => StudyState.Of(question).ToState();
+    public SubjectState Begin => FirstStates.Of(question);
 
     /// <summary>The maximum answer length of any round. Computing it validates the question.</summary>
     public int LongestAnswer => Study.Of(StudyState.Of(question)).Sums.MaxWords;
@@ -34,9 +35,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
             return replay.State.BySite?.Next(Name, state, replay.State.Parties, StudySheets.Of(replay.Findings), end) ?? end;
         }
 
-        var asked = QueryLevels.Question(Name, state, round.Words, replay.State.Parties);
-        const string Drawback = "the question is answered by earlier methods, without the linear test";
-        return new NextStep.Ask(replay.State.Sums is [] ? Release3Study.Offer(asked, Drawback) : asked);
+        return new NextStep.Ask(QueryLevels.Question(Name, state, round.Words, replay.State.Parties));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
@@ -52,8 +51,6 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
 
         var after = before with
         {
-            Format = before.Sums is [] ? Release3Study.FormatOf(order) : before.Format,
-            Revision = before.Sums is [] ? StudyState.CurrentRevision : before.Revision,
             Notes = before.Notes ?? notes,
             MinSites = before.MinSites ?? minSites,
             BySite = IsBySite ? SiteRelease.Asked : null,

@@ -28,7 +28,7 @@ public readonly record struct PrivacySpending(bool IsGaussian, double Parameter,
 
     /// <summary>
     /// The entries as a disclosure log stores them. A subsampled release has a negated parameter, and is followed by its negated rate with
-    /// zero releases. Release 2 keeps both entries, and safely accounts for them as if every row were sampled.
+    /// zero releases.
     /// </summary>
     internal static ImmutableArray<PrivacySpending> ToStored(ImmutableArray<PrivacySpending> spent)
     {

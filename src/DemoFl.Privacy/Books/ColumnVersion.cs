@@ -44,11 +44,11 @@ public sealed class ColumnVersion
 
     internal ReadOnlySpan<int> Rows => _rows;
 
-    /// <summary>The numbers of zeros and of empty cells; null in a sketch stored by release 2. A missing category hashes to zero.</summary>
+    /// <summary>The numbers of zeros and of empty cells; null if a stored sketch lacks them. A missing category hashes to zero.</summary>
     internal (int Zeros, int Empties)? Blanks { get; set; }
 
     /// <summary>
-    /// A salted sum of the values, without zeros and empty cells; null in a sketch stored by release 7 or earlier. One changed value in
+    /// A salted sum of the values, without zeros and empty cells; null if a stored sketch lacks it. One changed value in
     /// 1,024 stays in its bucket, and only this shows the change.
     /// </summary>
     internal ulong? Checksum { get; set; }

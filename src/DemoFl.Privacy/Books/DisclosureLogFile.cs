@@ -24,13 +24,7 @@ internal sealed record DisclosureLogFile(
 {
     public const int KeyBytes = 32;
 
-    private static ReadOnlySpan<byte> Head => "demofl book 1\n"u8;
-
-    /// <summary>The header once budget is spent. Older releases reject it, so they cannot rewrite the log without the spending.</summary>
-    private static ReadOnlySpan<byte> HeadOfSpending => "demofl book 2\n"u8;
-
-    /// <summary>The header once a project has used the dataset, for the same reason.</summary>
-    private static ReadOnlySpan<byte> HeadOfProjects => "demofl book 3\n"u8;
+    private static ReadOnlySpan<byte> Head => "demofl book 3\n"u8;
 
     /// <summary>The use by each project.</summary>
     public ProjectUse[] Projects { get; init; } = [];
@@ -69,10 +63,8 @@ internal sealed record DisclosureLogFile(
     public static DisclosureLogFile Parse(byte[] file, string path)
     {
         int length = file.Length - SHA256.HashSizeInBytes;
-        bool hasProjects = file.AsSpan().StartsWith(HeadOfProjects);
-        bool hasSpending = hasProjects || file.AsSpan().StartsWith(HeadOfSpending);
-        bool hasHead = hasSpending || file.AsSpan().StartsWith(Head);
-        if (length < Head.Length || !hasHead || !EndsWithHash(file, length))
+        var sections = file.AsSpan().StartsWith(Head) ? LogSections.All : LogMigration.SectionsOf(file);
+        if (length < Head.Length || sections is null || !EndsWithHash(file, length))
         {
             throw new InvalidDataException(
                 $"{path} is damaged, or of a later release; restore it from a backup. This disclosure log is the only record of the dataset's earlier answers."
@@ -87,18 +79,11 @@ internal sealed record DisclosureLogFile(
         bool isOutdated = reader.ReadBoolean();
         var noised = ReadNumbers(reader);
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
-        var spent = hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
-        var projects = hasProjects ? JsonSerializer.Deserialize(reader.ReadString(), ProjectJson.Default.ProjectUseArray)! : [];
+        var spent = sections.HasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
+        var projects = sections.HasProjects ? JsonSerializer.Deserialize(reader.ReadString(), ProjectJson.Default.ProjectUseArray)! : [];
         var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent) { Projects = projects };
-        if (reader.BaseStream.Position < reader.BaseStream.Length)
-        {
-            return log.ReadTrailer(reader, salt);
-        }
-
-        // Release 2 wrote no trailer, so any column that it answered may have had a histogram.
-        var columns = answers.SelectMany(entry => entry.Columns);
-        var bins = columns.Select(column => ExactBins.Of(column.Key, column.Value, edges: null));
-        return log with { Bins = [.. bins.Distinct()] };
+        bool hasTrailer = reader.BaseStream.Position < reader.BaseStream.Length;
+        return hasTrailer ? log.ReadTrailer(reader, salt) : LogMigration.WithoutTrailer(log);
     }
 
     /// <summary>Whether both logs salt their sketches and noise alike.</summary>
@@ -112,27 +97,16 @@ internal sealed record DisclosureLogFile(
     {
         using var content = new MemoryStream();
         using var writer = new BinaryWriter(content);
-        bool hasProjects = Projects is not [];
-        var withoutProjects = Spent.IsEmpty ? Head : HeadOfSpending;
-        writer.Write(hasProjects ? HeadOfProjects : withoutProjects);
+        writer.Write(Head);
         writer.Write(Key);
         writer.Write7BitEncodedInt(Signer.Length);
         writer.Write(Signer);
         WriteNumbers(writer, Marks);
         writer.Write(IsOutdated);
         WriteNumbers(writer, Noised);
-
         WriteAnswers(writer, Answers);
-        if (hasProjects || !Spent.IsEmpty)
-        {
-            WriteSpending(writer, Spent);
-        }
-
-        if (hasProjects)
-        {
-            writer.Write(JsonSerializer.Serialize(Projects, ProjectJson.Default.ProjectUseArray));
-        }
-
+        WriteSpending(writer, Spent);
+        writer.Write(JsonSerializer.Serialize(Projects, ProjectJson.Default.ProjectUseArray));
         WriteTrailer(writer);
         writer.Flush();
         var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
@@ -140,7 +114,6 @@ internal sealed record DisclosureLogFile(
         stream.Write(SHA256.HashData(bytes));
     }
 
-    /// <summary>Release 2 ignores the trailer, and drops it when it writes the log.</summary>
     private void WriteTrailer(BinaryWriter writer)
     {
         WriteAnswers(writer, Samples);
@@ -151,7 +124,6 @@ internal sealed record DisclosureLogFile(
             writer.Write(empties);
         }
 
-        // Releases 3 and 4 drop these. The spending stays, so at worst it is inherited a second time.
         foreach (var account in Inherited)
         {
             writer.Write(account.Id);
@@ -186,7 +158,7 @@ internal sealed record DisclosureLogFile(
         };
     }
 
-    /// <summary>Each checksum is stored like the bins of a column that no table has, which earlier releases keep and ignore.</summary>
+    /// <summary>Each checksum is stored like the bins of a column that no table has.</summary>
     private IEnumerable<ExactBins> ChecksumsAsBins() =>
         Sketches.Where(sketch => sketch.Checksum is not null).Select(sketch => new ExactBins(KeyOf(sketch), sketch.Checksum!.Value));
 

@@ -2,17 +2,12 @@ namespace DemoFl.Privacy;
 
 /// <summary>A disclosure-log entry for an exact histogram. A second one with other edges would reveal the counts between edges.</summary>
 /// <param name="Column">A digest of the column's name and values.</param>
-/// <param name="Edges">A digest of the bin edges; 0 for those of release 2, which did not record them.</param>
+/// <param name="Edges">A digest of the bin edges; 0 if they are unknown.</param>
 internal readonly record struct ExactBins(ulong Column, ulong Edges)
 {
-    public static ExactBins Of(string name, ColumnVersion values, IEnumerable<double>? edges)
+    public static ExactBins Of(string name, ColumnVersion values, IEnumerable<double> edges)
     {
         ulong columnDigest = name.Aggregate(values.ValueDigest, (digest, letter) => Mixing.Of(digest ^ letter));
-        if (edges is null)
-        {
-            return new ExactBins(columnDigest, Edges: 0);
-        }
-
         ulong edgeDigest = 1;
         foreach (double edge in edges)
         {

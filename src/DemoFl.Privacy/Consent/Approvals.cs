@@ -156,7 +156,7 @@ internal sealed class Approvals
         return request;
     }
 
-    /// <summary>Whether the stored request with these terms is withdrawn. Earlier releases ignore the mark, and may replace it.</summary>
+    /// <summary>Whether the stored request with these terms is withdrawn.</summary>
     public bool IsWithdrawn(OwnerRequest request) =>
         File.Exists(PathBeside(request, WithdrawnExtension))
         && Find(request) is { State: RequestState.Pending } stored

@@ -6,8 +6,8 @@ namespace DemoFl.Privacy;
 /// <summary>The meaning of a <see cref="LoggedFit"/>.</summary>
 internal enum FitKind
 {
-    /// <summary>An attempt that release 6 logged. It recorded no job's set, so a run's last attempt stands for that.</summary>
-    Release6,
+    /// <summary>An entry without a kind. It is an attempt, and a run's last one also stands for the job's set.</summary>
+    Unspecified,
 
     /// <summary>The parties of a round on a table, or of an evaluation. The round may have summed nothing.</summary>
     Attempt,
@@ -36,7 +36,7 @@ internal sealed record LoggedFit(string Run, string[] Sites, bool IsEvaluation)
     public bool IsReported { get; init; }
 
     [JsonIgnore]
-    public bool IsAttempt => Kind is FitKind.Attempt or FitKind.Release6;
+    public bool IsAttempt => Kind is FitKind.Attempt or FitKind.Unspecified;
 
     public static string PathOf(string book) => $"{book}.fits";
 

@@ -12,25 +12,6 @@ internal static class EarlierRounds
         Standardizes = true,
     };
 
-    public static readonly Declaration Statistics = new("statistics", "statistics", Protection.Release2)
-    {
-        IsLogged = true,
-        Title = "Statistics",
-        Server = "counts, moments and cross products, with noise on small counts",
-        Result = "the summary tables",
-        Caveat = "A suppressed cross table can show the server one person's category.",
-        Successor = "statistics-strict",
-    };
-
-    public static readonly Declaration Regression = new("regression", "regression", Protection.Release2)
-    {
-        IsLogged = true,
-        Title = "Regression",
-        Server = "each step's exact gradient and X'WX",
-        Result = "coefficients and standard errors",
-        Successor = "regression-strict",
-    };
-
     public static readonly Declaration JointTrees = new("joint-trees", "joint-trees", Protection.Release2)
     {
         IsLogged = true,

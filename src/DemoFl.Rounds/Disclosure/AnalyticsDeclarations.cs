@@ -12,7 +12,6 @@ internal static class AnalyticsDeclarations
 
     public static readonly Declaration[] All =
     [
-        EarlierRounds.Statistics,
         new("statistics-audited", "statistics", Protection.Audited)
         {
             Title = "Statistics",
@@ -36,7 +35,6 @@ internal static class AnalyticsDeclarations
             Server = "noisy counts and sums on a public grid",
             Result = "the summary tables, with noise",
         },
-        EarlierRounds.Regression,
         new("regression-audited", "regression", Protection.Audited)
         {
             Title = "Regression",

@@ -24,7 +24,7 @@ internal static class Declarations
 
     private static readonly Dictionary<string, Declaration> BySubject = All.ToDictionary(d => d.Subject);
 
-    /// <summary>The declaration of a round request's subject; null for a task of a library user or of a later release.</summary>
+    /// <summary>The declaration of a round request's subject; null for a task of a library user.</summary>
     public static Declaration? Find(string subject) => BySubject.GetValueOrDefault(subject) is { OwnLayout: null } found ? found : null;
 
     /// <summary>The declarations of all levels and rounds of a task.</summary>

@@ -49,7 +49,7 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         privacy += string.Concat(coalitions.Skip(1).Select(coalition => $" Another is {coalition.Members}."));
         if (HasFixedParties)
         {
-            privacy += " Every sum of this job has the same parties, and each upgraded node refuses any other set.";
+            privacy += " Every sum of this job has the same parties, and each node refuses any other set.";
         }
         else if (PartiesMayVary && HasLeaders && Declared is { TrainsWeights: true, Protection: not Protection.Dp })
         {

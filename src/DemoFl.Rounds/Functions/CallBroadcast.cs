@@ -14,7 +14,7 @@ internal static class CallBroadcast
     /// <param name="code">The hash of the job's code; empty for none.</param>
     /// <param name="request">The announced <see cref="FunctionsRequest"/>.</param>
     /// <param name="dataset">The dataset's name; empty for the unnamed one.</param>
-    /// <param name="runtime">The runtime's name; empty for the default one, which leaves the digest as in release 7.</param>
+    /// <param name="runtime">The runtime's name; empty for the default one.</param>
     public static Hash256 TermsOf(string code, string request, string dataset, string runtime = "")
     {
         string[] terms = runtime is "" ? [code, request, dataset] : [code, request, dataset, runtime];

@@ -38,7 +38,7 @@ internal sealed record CallRecord
     /// <inheritdoc cref="CallTotal.Imprecise"/>
     public required IReadOnlyList<string> Imprecise { get; init; }
 
-    /// <summary>By the names of the sites that have stated some. A server of release 7 has recorded none.</summary>
+    /// <summary>By the names of the sites that have stated some.</summary>
     public IReadOnlyDictionary<string, SiteVersions> Versions { get; init; } = new Dictionary<string, SiteVersions>();
 
     /// <summary>The header of a job's state; null for its first state, which has no call.</summary>

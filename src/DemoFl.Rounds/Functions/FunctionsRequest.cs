@@ -41,10 +41,10 @@ internal sealed record FunctionsRequest
     /// <summary>The longest time that a function may take.</summary>
     public required TimeSpan CallDeadline { get; init; }
 
-    /// <summary>The functions' declarations; null if they have none. Earlier releases refuse a request with them.</summary>
+    /// <summary>The functions' declarations; null if they have none.</summary>
     public ArgumentRules? Rules { get; init; }
 
-    /// <summary>Whether the job may do without sites that are too small or away. Earlier releases refuse such a request.</summary>
+    /// <summary>Whether the job may do without sites that are too small or away.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MaySettle { get; init; }
 

@@ -106,7 +106,7 @@ internal sealed class JobDetails
             return Read(jobs, job, FigureFile.Name, Encoding.UTF8.GetString);
         }
 
-        var (earlier, problem) = Read(jobs, job, PageFile, bytes => Release3Page.Read(Encoding.UTF8.GetString(bytes)));
+        var (earlier, problem) = Read(jobs, job, PageFile, bytes => StoredResultPage.Read(Encoding.UTF8.GetString(bytes)));
         if (earlier is not null)
         {
             result[TaskResult.ShownField] = earlier.ShownToJson();

@@ -10,12 +10,6 @@ internal static class Release7Expressions
 {
     private static readonly string[] OfOneNumber = ["log", "log2", "log10", "log1p", "exp", "sqrt", "abs", "floor"];
     private static readonly string[] OfOneValue = ["missing", "is.na", "isna", "as.Date", "as.numeric", "I", "scale", "offset", "cluster"];
-    private static readonly string[] WithoutOptions = [.. OfOneNumber, .. OfOneValue, "ifelse", "c", "Surv", "strata"];
-    private static readonly string[] WithOptions = ["cut", "factor", "as.factor", "relevel", "ns"];
-
-    /// <summary>Whether <c>name = value</c> at a position of a call is a comparison, and not an argument.</summary>
-    public static bool ReadsComparison(string function, int position) =>
-        WithoutOptions.Contains(function) || (position == 0 && WithOptions.Contains(function));
 
     /// <summary>Whether those releases can bind a text that this one has bound.</summary>
     /// <param name="syntax">An expression or a formula.</param>

@@ -163,7 +163,7 @@ internal sealed partial class ExpressionParser
 
     private Syntax Argument(string function, int position)
     {
-        bool readsComparison = Release7Expressions.ReadsComparison(function, position);
+        bool readsComparison = ComparisonArguments.IsOne(function, position);
         var key = _token.Groups["text"].Success && !readsComparison ? _token.Groups["text"] : _token.Groups["name"];
         if (!key.Success || !IsBeforeEquals())
         {

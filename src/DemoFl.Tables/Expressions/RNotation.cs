@@ -1,7 +1,7 @@
 namespace DemoFl.Tables.Expressions;
 
 /// <summary>
-/// Rewrites the calls that a node would read otherwise than R. A node reads a text as the release that stored it did, so it takes
+/// Rewrites the calls that a node would read otherwise than R. Stored texts must keep their meaning, so a node takes
 /// <c>event = event</c> in <c>Surv(time, event = event)</c> for a comparison. A new job therefore gets <c>Surv(time, event)</c>, which all
 /// read alike. Every other part keeps its spelling, and so do the owners' approvals of it. No schema is needed.
 /// </summary>
@@ -105,11 +105,11 @@ internal static class RNotation
         };
 
         bool IsReadAsComparison(Syntax operand, int position) =>
-            operand.Kind == SyntaxKind.Argument && Release7Expressions.ReadsComparison(call.Value, position);
+            operand.Kind == SyntaxKind.Argument && ComparisonArguments.IsOne(call.Value, position);
     }
 
     private static bool NamesVariable(Syntax call) =>
-        Release7Expressions.ReadsComparison(call.Value, position: 0)
+        ComparisonArguments.IsOne(call.Value, position: 0)
         && Array.Exists(call.Operands, operand => operand.Argument("x") is not null);
 
     /// <summary>

@@ -55,7 +55,6 @@ public sealed record SchemaField(string Name, FieldType Type)
 
     /// <summary>
     /// The category, or <see cref="AsMissing"/>, as which an owner's rare unlisted values are read; null if they violate the schema.
-    /// Earlier releases ignore it, and refuse such a table.
     /// </summary>
     internal string? RareAs { get; init; }
 
@@ -72,7 +71,7 @@ public sealed record SchemaField(string Name, FieldType Type)
 
     /// <summary>
     /// Public constants that standardise the numbers before they are rounded to float32. Only <see cref="TableSchema.ForModels"/> takes
-    /// them from the file, so that earlier nodes still answer the tasks that do not need them.
+    /// them from the file, because the other tasks do not need them.
     /// </summary>
     internal (double Center, double Scale)? FixedScale { get; init; }
 

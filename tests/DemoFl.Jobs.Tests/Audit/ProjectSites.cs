@@ -78,7 +78,7 @@ internal sealed class ProjectSites
     {
         var (job, parties) = Join(ValuesOf(question));
         var asked = (SubjectQuestion)((NextStep.Ask)job.About.Next(job.Begin!)).Question;
-        await SumAsync(parties, asked.LegacyTerms ?? asked.Terms, job.Begin!);
+        await SumAsync(parties, asked.Terms, job.Begin!);
     }
 
     /// <summary>As a node does when it joins, the project approves the plan in place of the owner.</summary>

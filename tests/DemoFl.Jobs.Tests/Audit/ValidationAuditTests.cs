@@ -53,7 +53,7 @@ public sealed class ValidationAuditTests : InMemoryFolderTests
         foreach (var claimed in new[] { question, question with { IsStrict = false, IsApproved = true } })
         {
             await Assert.ThrowsAsync<NoAnswerException>(() =>
-                party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), change: null, default)
+                party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), default)
             );
         }
     }

@@ -98,7 +98,6 @@ public sealed class PooledEvaluationTests
     [InlineData(0, false, 80, 70, 0.5)]
     public async Task Accuracy_InPercentAtSomeSites_HasOneUnit(double first, bool isCount, double second, double third, double mean)
     {
-        _state = _state with { HasRemarks = true };
         await RunAsync([WithAccuracy(first, isCount), WithAccuracy(second, false), WithAccuracy(third, false)]);
 
         Assert.Equal(mean, (double)RowOf("accuracy")[3]!, 1e-9);
@@ -109,21 +108,17 @@ public sealed class PooledEvaluationTests
     [Fact]
     public async Task Accuracy_InPercentBesideAnUnstatedUnit_IsRefused()
     {
-        _state = _state with { HasRemarks = true };
         var end = await RunAsync([WithAccuracy(0.9, false), WithAccuracy(80, false), WithAccuracy(70, false)]);
 
         Assert.Contains("report a fraction from 0 to 1", end.Reason, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task UntrainedLocalTensors_AtOneSite_AreCountedOnlyForAServerThatAsks(bool asks)
+    [Fact]
+    public async Task UntrainedLocalTensors_AtOneSite_AreCounted()
     {
-        _state = _state with { HasRemarks = asks };
         await RunAsync([ResultOf(Drawn(1)), ResultOf(Drawn(2)), ResultOf(Drawn(3)) with { HasUntrainedLocal = true }]);
 
-        Assert.Equal(asks ? ["local-tensors-untrained"] : [], Result.Diagnostics.Select(found => found.Code));
+        Assert.Equal(["local-tensors-untrained"], Result.Diagnostics.Select(found => found.Code));
         Assert.All(Result.Diagnostics, found => Assert.StartsWith("At 1 of the 3 sites", found.Text, StringComparison.Ordinal));
     }
 

@@ -18,9 +18,6 @@ internal sealed class ChangingSites(TemporaryFolder folder, Hospitals? hospitals
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<SiteChange, SiteChange> Tamper { get; set; } = change => change;
 
-    /// <summary>A site that knows nothing of changed sets, like a node of an earlier release.</summary>
-    public char? Unaware { get; set; }
-
     /// <summary>The last question's answers that depended on rows.</summary>
     public int Answers { get; private set; }
 
@@ -73,7 +70,7 @@ internal sealed class ChangingSites(TemporaryFolder folder, Hospitals? hospitals
             {
                 try
                 {
-                    IRoundContent content = site == Unaware ? new Hospitals.Broadcast(state) : new SigningNode(state, IdOf(site));
+                    var content = new SigningNode(state, IdOf(site));
                     var answer = await handlers[site][order.Terms.Subject].AnswerAsync(order, content, default);
                     var vector = new RingVector(RingWidth.Bits64, order.Length);
                     Assert.False(Declarations.Of(order).LacksEntry(answer));

@@ -59,10 +59,6 @@ internal sealed class Hospitals
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<SubjectState, SubjectState> Tamper { get; set; } = state => state;
 
-    public bool HasOldNode { get; set; }
-
-    public bool HasRelease3Node { get; set; }
-
     public bool KeepsBooks { get; set; } = true;
 
     /// <summary>Whether the owners accept level audited, and so are asked about no filter, reading or finding of the linear test.</summary>
@@ -107,14 +103,7 @@ internal sealed class Hospitals
         _run = new RunId(_run.Value + 1);
         while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {
-            var terms = (
-                (HasOldNode, HasRelease3Node) switch
-                {
-                    (true, _) => question.LegacyTerms,
-                    (_, true) => question.Release3Terms,
-                    _ => null,
-                }
-            ) ?? question.Terms;
+            var terms = question.Terms;
             var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
             Assert.InRange(order.Length, 1, made.Parameters.Length);
             var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
@@ -133,7 +122,7 @@ internal sealed class Hospitals
         var made = JobFactory.Make(ValuesOf(job));
         var question = (SubjectQuestion)((NextStep.Ask)made.About.Next(made.Begin!)).Question;
         _run = new RunId(_run.Value + 1);
-        var order = OrderOf(question.LegacyTerms ?? question.Terms);
+        var order = OrderOf(question.Terms);
         foreach (var source in Rows.Select((_, site) => SourceOf(site)))
         {
             var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBooks) { Filter = made.Table!.FilterText };

@@ -179,7 +179,7 @@ public sealed class ReadingTests : InMemoryFolderTests
     }
 
     [Fact]
-    public void Read_InARunOfAnEarlierRelease_NeedsNoApproval()
+    public void Read_InARunThatHasOtherAnswers_StillNeedsApproval()
     {
         var source = Sites.SourceOf(0);
         var schema = Use("""{"name": "mrn", "type": "integer"}""");
@@ -188,7 +188,7 @@ public sealed class ReadingTests : InMemoryFolderTests
         Assert.Throws<NoAnswerException>(() => log.Read(order, "", schema, [0], default));
 
         log.Book.EnterQuestion(new($"{order.Run}", "", "statistics", "strict", 10, [], [new(0, 0, [], [])]));
-        Assert.Equal(200, log.Read(order, "", schema, [0], default).Rows);
+        Assert.Throws<NoAnswerException>(() => log.Read(order, "", schema, [0], default));
     }
 
     private static string Bounded(int maximum) => $$$"""{"name": "age", "type": "integer", "constraints": {"maximum": {{{maximum}}}}}""";

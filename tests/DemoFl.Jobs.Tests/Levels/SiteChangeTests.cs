@@ -60,14 +60,14 @@ public sealed class SiteChangeTests : InMemoryFolderTests
     [InlineData("unmarked")]
     [InlineData("marked after signing")]
     [InlineData("unsigned")]
-    [InlineData("unsupported")]
+    [InlineData("unasked")]
     public async Task Server_BypassesTheNewcomersTest_OwnersRefuse(string way)
     {
         await AdoptNewcomerWithOneCookAsync(ByJob);
         Sites.Tamper = change =>
             (way, change.Stage) switch
             {
-                ("unsupported", _) => change with { Stage = SiteChangeStage.Unsupported },
+                ("unasked", _) => change with { Stage = SiteChangeStage.Adoption },
                 ("unsigned", SiteChangeStage.Consent) => change with { Stage = SiteChangeStage.Adoption },
                 (_, SiteChangeStage.Consent) => change with { Marks = [0, 0, 0, 0] },
                 ("marked after signing", SiteChangeStage.Adoption) => change with { Marks = [0, 0, 0, 3] },
@@ -124,18 +124,6 @@ public sealed class SiteChangeTests : InMemoryFolderTests
         Assert.Empty(await Sites.AskAsync("abc", ByAge));
 
         Assert.Equal("abc", await Sites.AskAsync("abcd", BySex));
-    }
-
-    [Fact]
-    public async Task EarlierNode_CannotConsent_SoEachQuestionIsApproved()
-    {
-        Sites.Unaware = 'd';
-        Assert.Empty(await Sites.AskAsync("abc", BySex));
-        Assert.Equal("abc", await Sites.AskAsync("abcd", BySex));
-        Sites.Approve("abc", RequestKind.Question);
-
-        Assert.Empty(await Sites.AskAsync("abcd", BySex));
-        Assert.Equal("abc", await Sites.AskAsync("abcd", ByAge));
     }
 
     [Fact]

@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Levels;
 
-/// <summary>The rules of level strict, and its fallback to the rounds of release 2.</summary>
+/// <summary>The rules of level strict.</summary>
 public sealed class StrictLevelTests : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
@@ -103,17 +103,20 @@ public sealed class StrictLevelTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Statistics_AfterTheBinsOfRelease2_HaveNoisyBinsAndExactMeans()
+    public async Task Statistics_AfterUnknownBins_HaveNoisyBinsAndExactMeans()
     {
-        Sites.HasOldNode = true;
         var old = await Sites.AskAsync("statistics");
-        Sites.HasOldNode = false;
+        string book = Sites.SourceOf(0).Book;
+        var withUnknownBins = LogMigration.WithoutTrailer(DisclosureLogFile.Read(book));
+        using (var file = File.Create(book))
+        {
+            withUnknownBins.Write(file);
+        }
+
         var now = await Sites.AskAsync("statistics");
         var before = old.Details["columns"]![0]!;
         var after = now.Details["columns"]![0]!;
 
-        Assert.StartsWith("Warning: This query used the rounds of release 2", old.ToText(), StringComparison.Ordinal);
-        Assert.All(before["cells"]!.AsArray().Skip(1), bin => Assert.Equal(0, (double)bin!["from"]! % 5));
         Assert.All(after["cells"]!.AsArray(), bin => Assert.False((bool)bin!["rows"]!["exact"]!));
         var plan = new StatisticsPlan(StatisticsState.In(Sites.Seen[^1].State.Content));
         Assert.All(plan.State.Exact[plan.Parts[AnswerPart.Numbers, 0]], word => Assert.NotInRange(word, 0, 450));
@@ -122,12 +125,8 @@ public sealed class StrictLevelTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Statistics_AfterStrictOnes_AreRepeatedButNotWithTheBinsOfRelease2()
-    {
+    public async Task Statistics_AfterStrictOnes_AreRepeated() =>
         Assert.Equal((await Sites.AskAsync("statistics")).ToText(), (await Sites.AskAsync("statistics")).ToText());
-        Sites.HasOldNode = true;
-        Assert.Contains("the bin edges of release 2", await Sites.RefusalAsync("statistics"), StringComparison.Ordinal);
-    }
 
     [Theory]
     [InlineData("statistics level=audited", "statistics-strict")]

@@ -53,7 +53,7 @@ public sealed class DesignMatrixTests : InMemoryFolderTests
         var variables = Array.ConvertAll(formula.Variables, factor =>
             ModelFormula.Releveled(factor, formula.ReferenceOf(factor)?.Category)
         );
-        var design = new DesignMatrix(formula, variables, formula.Groups.Strata is not null, StudyRules.Current.Coding);
+        var design = new DesignMatrix(formula, variables, formula.Groups.Strata is not null);
         var byTerm = design.Terms.Select(term => term.Columns);
         if (design.HasIntercept)
         {

@@ -6,7 +6,7 @@ using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Notation;
 
-/// <summary>R's notation in whole questions: stored jobs, earlier nodes, and the disclosure rules.</summary>
+/// <summary>R's notation in whole questions: stored jobs, and the disclosure rules.</summary>
 public sealed class NotationStudyTests : InMemoryFolderTests
 {
     private const string Misread = "notation-read-otherwise";
@@ -48,26 +48,16 @@ public sealed class NotationStudyTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("relevel(factor(n), ref = 2)", "none", true, "factor(n) = 2")]
-    [InlineData("relevel(factor(n), ref = 2)", "n > 0", false, "factor(n) = 2")]
-    [InlineData("relevel(code, ref = 6)", "none", false, "code = 6")]
-    public async Task Ask_NumberThatIsReadAsALabel_IsRefusedUnlessRelease8BeganIt(
-        string term,
-        string where,
-        bool isStored,
-        string reference
-    )
+    [InlineData("relevel(factor(n), ref = 2)", "none", true)]
+    [InlineData("relevel(factor(n), ref = 2)", "n > 0", false)]
+    [InlineData("relevel(code, ref = 6)", "none", false)]
+    public async Task Ask_NumberThatIsReadAsALabel_IsRefused(string term, string where, bool isStored)
     {
         string job = $"regression | level=audited | formula=time ~ {term} | where={where}";
         var begun = isStored ? JobFactory.Make(Sites.ValuesOf(job).WithStoredExpressions()).Begin : null;
         var refusal = await Assert.ThrowsAsync<NoAnswerException>(() => Sites.AskAsync(job, stored: begun));
-        Sites.Tamper = state => (StudyState.In(state.Content) with { Revision = Release8Study.Revision }).ToState();
-
-        var result = await Sites.AskAsync(job, stored: begun);
 
         Assert.Contains("write the category in quotes", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains($"Reference categories: {reference}.", result.Notes);
-        Assert.Contains(Misread, CodesOf(result));
     }
 
     [Fact]
@@ -90,23 +80,6 @@ public sealed class NotationStudyTests : InMemoryFolderTests
         var refusal = Assert.ThrowsAny<FormatException>(() => JobFactory.Make(JobFile.Read(null, keys)));
 
         Assert.Contains("have no order", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("formula=Surv(event = event, time) ~ poly(x, 2, raw = TRUE) + scale(no, 1, 2)", false)]
-    [InlineData("formula=Surv(time, event) ~ cut(x, breaks = c(-9, 0, 9), right = FALSE) + relevel(arm, ref = 'a') + factor(n)", false)]
-    [InlineData("formula=Surv(time, event) ~ ifelse(test, 1, no) + ns(x, [-2, 0, 4]) | where=arm %in% c('a', NA)", false)]
-    [InlineData("formula=Surv(time, event) ~ x | derive=capped = pmin(x, 2)", true)]
-    [InlineData("formula=Surv(time, event) ~ x | where=stage > 'early'", true)]
-    [InlineData("formula=Surv(time, event) ~ ifelse(test, 'a', 'b')", true)]
-    [InlineData("formula=Surv(time, event) ~ ifelse(test, x, NA)", true)]
-    [InlineData("formula=Surv(time, event) ~ relevel(arm, ref = 2)", true)]
-    [InlineData("formula=Surv(time, event) ~ factor(test + event)", true)]
-    public void Make_Notation_RejectsEarlierNodesOnlyIfTheyCannotReadIt(string keys, bool rejects)
-    {
-        var job = JobFactory.Make(Sites.ValuesOf($"cox | level=audited | {keys}"));
-
-        Assert.Equal(rejects, job.Definition.Task.Requirements.Any(needed => needed.Cause == "DERIVATIONS_UNKNOWN"));
     }
 
     [Theory]

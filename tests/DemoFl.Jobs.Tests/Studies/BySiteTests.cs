@@ -119,17 +119,6 @@ public sealed class BySiteTests : InMemoryFolderTests
         Assert.Empty(RowsOf(result, "site-0"));
     }
 
-    [Fact]
-    public async Task Ask_WithoutTheRoundsOfThisRelease_AsksNobody()
-    {
-        Sites.Tamper = sent => (StudyState.In(sent.Content) with { Revision = 1 }).ToState();
-
-        var result = await Sites.AskAsync(Table);
-
-        Assert.Empty(StudyState.In(Sites.Seen[^1].State.Content).BySite!.Replies);
-        Assert.Contains("upgrade", Assert.Single(result.Diagnostics, found => found.Is(StudyCodes.SiteFiguresMissing)).Text);
-    }
-
     [Theory]
     [InlineData(3, 0, true)]
     [InlineData(3, 1, false)]

@@ -244,30 +244,6 @@ public sealed class CohortFlowTests : InMemoryFolderTests
         Assert.Equal(601, (await Planned.RunAsync(Amended)).Column("plain-flow", "remaining")[0]);
     }
 
-    [Fact]
-    public void Run_WithANodeOfRelease7_KeepsItsRoundsAndSaysSo()
-    {
-        var question = QuestionOf("n >= 100", isStrict: false);
-
-        var mixed = StudyEngine.Run(question, NumbersAtSites(), asFirstSiteReads: state => state with { Revision = 3 });
-        var stored = StudyEngine.Run(question, NumbersAtSites(), revision: 3);
-
-        Assert.Equal(stored.State.Sums, mixed.State.Sums);
-        Assert.Equal("cohort-flow-withheld", Assert.Single(mixed.Result!.Diagnostics).Code);
-        Assert.Empty(stored.Result!.Diagnostics);
-    }
-
-    [Fact]
-    public void Run_AServerOfRelease7HasTakenOver_CannotContinue()
-    {
-        var state = StudyEngine.Run(QuestionOf("n >= 100", isStrict: false), NumbersAtSites()).State;
-
-        // Release 7 refuses this form of the count. If it sums that round itself, it leaves the marks in the second value.
-        Assert.Equal([-500, 0, 3], state.Sums[2]);
-        double[][] withMarks = [.. state.Sums[..2], [-500, PersonSignal.Pack(0, 3), 3, 3]];
-        Assert.Throws<InvalidDataException>(() => StudyReplay.Run(state with { Sums = withMarks }));
-    }
-
     private static bool HasFinding(OwnerRequest request) =>
         Array.Exists(request.Details, line => line.Contains("conditions set apart 1 of your persons", StringComparison.Ordinal));
 

@@ -119,24 +119,6 @@ public sealed class FigureTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task SiteForest_WithoutTheMarksOfThisRelease_HasNoEvents()
-    {
-        Sites.Tamper = sent =>
-        {
-            var state = StudyState.In(sent.Content);
-            SiteReply[] replies = [.. state.BySite!.Replies.Select((reply, site) => reply with { CountsEvents = site > 0 })];
-            return (state with { BySite = state.BySite with { Replies = replies } }).ToState();
-        };
-
-        var result = await AskAsync($"{Cox}arm | by-site=true");
-
-        // One group of the rows, and one of a coefficient and its ratio, as in release 6.
-        Assert.Equal((1 + (3 * 4)) + (1 + (3 * 8)), Sites.Seen[^1].Sum.Length);
-        AssertShows(result.SiteFigure, "site-0 240");
-        Assert.Empty(result.Diagnostics);
-    }
-
-    [Fact]
     public async Task SiteForest_ASiteWithOneArmAndFewEvents_WithholdsOnlyTheEvents()
     {
         int deaths = 0;

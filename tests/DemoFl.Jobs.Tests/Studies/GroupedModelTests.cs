@@ -178,18 +178,6 @@ public sealed class GroupedModelTests : InMemoryFolderTests
         Assert.Equal("""["oral","patch","spray"]""", result.Details["merged"]!["drug"]!["oral + patch + spray"]!.ToJsonString());
     }
 
-    [Fact]
-    public async Task Propensity_WithANodeOfRelease3_IsRefused()
-    {
-        Sites.HasRelease3Node = true;
-
-        Assert.Contains(
-            "upgrade it",
-            await Sites.RefusalAsync("regression | formula=pain ~ arm | propensity=arm ~ week | level=audited"),
-            StringComparison.Ordinal
-        );
-    }
-
     private async Task<double[]> StoredAsync(string question)
     {
         await Sites.AskAsync(question);

@@ -120,18 +120,6 @@ public sealed class MissingRowsTests : InMemoryFolderTests
         Assert.NotEqual(first, Sites.Seen[3].Sum);
     }
 
-    [Fact]
-    public void Run_WithANodeOfRelease6_KeepsItsRoundsAndSaysSo()
-    {
-        var question = new StudyQuestion("survival", Schema, IsStrict: false, MinRows: 10) { Formula = "Surv(until_death, died) ~ 1" };
-        double[][] rows = [.. Enumerable.Range(1, 60).Select(i => new[] { 0, i, i % 2, 0, i % 2 == 1 ? i : double.NaN, 0, 0, 0, 0 })];
-
-        var mixed = Truth.StudyEngine.Run(question, [rows, rows, rows], asFirstSiteReads: state => state with { Revision = 2 });
-
-        Assert.Equal(Truth.StudyEngine.Run(question, [rows, rows, rows], revision: 2).State.Sums, mixed.State.Sums);
-        Assert.Equal("missing-rows-unchecked", Assert.Single(mixed.Result!.Diagnostics).Code);
-    }
-
     private static IEnumerable<Diagnostics.Diagnostic> FindingsOf(TaskResult result) =>
         result.Diagnostics.Where(diagnostic => diagnostic.Code is Group or Event);
 

@@ -145,7 +145,6 @@ public sealed class ModelAssumptionTests : InMemoryFolderTests
         Assert.DoesNotContain("100.0", result.ToText(), StringComparison.Ordinal);
     }
 
-    /// <summary>A node of release 4 calls each of these merged categories "other", and must put the same one first.</summary>
     [Theory]
     [InlineData("job", "job[T.cook] job[T.other]")]
     [InlineData("job | where=pair > 1", "job[T.cook + actor + other]")]
@@ -155,17 +154,6 @@ public sealed class ModelAssumptionTests : InMemoryFolderTests
         var result = await AskAsync($"regression | formula=days ~ {terms}");
 
         Assert.Equal(expected, string.Join(' ', result.Tables[0].Rows.Skip(1).Select(row => row[0])));
-    }
-
-    [Fact]
-    public async Task Resume_MatchedPairsThatRelease4Began_EndWithAWarning()
-    {
-        await Sites.RefusalAsync($"{Matched} | level=audited");
-        var stored = StudyState.In(Sites.Seen[0].State.Content) with { Revision = 0 };
-
-        var result = await Sites.AskAsync($"{Matched} | level=audited", stored: stored.ToState());
-
-        Assert.Contains("small strata", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
     private static string[] TableOf(int site) =>

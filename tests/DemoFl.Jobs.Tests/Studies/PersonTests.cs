@@ -209,20 +209,6 @@ public sealed class PersonTests : InMemoryFolderTests
         Assert.Empty(result.Diagnostics.WarningTexts());
     }
 
-    [Fact]
-    public async Task Ask_AStoredQuestionThatIgnoredRepeats_KeepsItsResultAndWarns()
-    {
-        const string Job = "regression | formula=level ~ weight | level=audited";
-        var declared = await Sites.AskAsync($"{Job} | {Independent}");
-        var begun = StudyState.In(Sites.Seen[0].State.Content);
-        var stored = begun with { Revision = 4, Question = begun.Question with { IndependentRows = false } };
-
-        var result = await Sites.AskAsync(Job, stored: stored.ToState());
-
-        Assert.Equal(declared.Column("coefficients", "p"), result.Column("coefficients", "p"));
-        Assert.StartsWith(Repeats, Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
-    }
-
     [Theory]
     [InlineData("strict")]
     [InlineData("audited")]
@@ -294,24 +280,6 @@ public sealed class PersonTests : InMemoryFolderTests
         await sites.AskAsync("statistics level=dp epsilon=1");
 
         Assert.Equal(detected, sites.Seen.Select(round => round.Sum));
-    }
-
-    /// <summary>Two sites signal repeats, and the third sends a plain count.</summary>
-    [Fact]
-    public async Task Ask_WithAnEarlierNode_AsksForNoFurtherRoundAndSaysSo()
-    {
-        const string Job = $"regression | formula=level ~ weight | level=audited | {Independent}";
-        await Sites.AskAsync(Job);
-        int rounds = Sites.Seen.Count;
-        var begun = StudyState.In(Sites.Seen[0].State.Content);
-        long withoutThird = PersonSignal.Pack(180, PersonSignal.Unpack(Sites.Seen[1].Sum[0]).Upper / 3 * 2);
-
-        var result = await Sites.AskAsync(Job, stored: (begun with { Sums = StudyReplay.Run(begun).SumsAfter([withoutThird]) }).ToState());
-
-        Assert.Equal(rounds - 1, 2 + Sites.Seen.Count);
-        Assert.Contains(PersonSignal.EarlierNodeNote, result.Notes);
-        Assert.Contains(result.Diagnostics, found => found.Code == "persons-repeat");
-        Assert.Null(result.Details["persons"]);
     }
 
     /// <summary>Each of twelve persons has large values in two columns, so that their leverages add up to over 0.9 long before.</summary>

@@ -53,7 +53,8 @@ internal sealed class PlannedSites(TemporaryFolder folder)
 
     /// <param name="plan">The plan that the server runs.</param>
     /// <param name="announced">The plan that it announces, if that is another.</param>
-    public async Task<TaskResult> RunAsync(string plan, string? announced = null)
+    /// <param name="stored">The state to resume from; null to begin.</param>
+    public async Task<TaskResult> RunAsync(string plan, string? announced = null, PlanState? stored = null)
     {
         var outer = DiagnosticSink.Current;
         DiagnosticSink.Current = new DiagnosticSink(diagnostic =>
@@ -67,7 +68,7 @@ internal sealed class PlannedSites(TemporaryFolder folder)
         var job = JobFactory.Make(ValuesOf(plan));
         var offered = PlanOf(announced ?? plan);
         var parties = Names.Select((name, site) => PartyOf(offered, name, Hospitals.SourceOf(site))).ToArray();
-        var state = job.Begin!;
+        var state = stored?.ToState() ?? job.Begin!;
         Sums.Clear();
         while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {

@@ -49,18 +49,6 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task TableOne_WithAnEarlierNode_DoesNotAskForEmptySites()
-    {
-        const string Job = "table-one columns=age level=audited";
-        var sites = WithoutAgesAtOne(3);
-        await sites.AskAsync(Job);
-        var state = sites.Seen.Select(seen => StudyState.In(seen.State.Content)).First(seen => seen.Sums.Length == 2);
-        state.Sums[0][0] = (int)PersonFindings.EarlierNode;
-
-        Assert.Empty((await sites.AskAsync(Job, stored: state.ToState())).Diagnostics);
-    }
-
-    [Fact]
     public async Task Regression_IsRefusedForItsSites_StoresNoMoments()
     {
         var sites = WithoutAgesAtOne(3);
@@ -68,18 +56,6 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
         await sites.RefusalAsync("regression columns=age");
 
         Assert.All(StudyState.In(sites.Seen[^1].State.Content).Sums[^1][2..], moment => Assert.Equal(0, moment));
-    }
-
-    [Fact]
-    public async Task Regression_AnEarlierNodeCannotSayThatItIsEmpty_GivesNoCount()
-    {
-        const string Job = "regression columns=age level=audited";
-        var sites = new Hospitals(Folder);
-        await sites.AskAsync(Job);
-        var state = StudyState.In(sites.Seen[1].State.Content);
-        state.Sums[0][0] = (int)PersonFindings.EarlierNode;
-
-        Assert.Null((await sites.AskAsync(Job, stored: state.ToState())).Details[SitesWithRows.Field]);
     }
 
     [Theory]

@@ -49,14 +49,11 @@ public sealed class SparseCurveTests
         static (int, double)[] Occupied(double[] counts) => [.. counts.Index().Where(cell => cell.Item != 0)];
     }
 
-    [Theory]
-    [InlineData(100.003, StudyState.CurrentRevision)]
-    [InlineData(100, 2)]
-    public void HazardRatio_NoGridHoldsTheTimes_AdvisesARoundingThatWorks(double perMonth, int ofFirstNode)
+    [Fact]
+    public void HazardRatio_NoGridHoldsTheTimes_AdvisesARoundingThatWorks()
     {
         const string Rounded = "floor(10 * months) / 10";
-        StudyReplay Run(StudyQuestion question) =>
-            StudyEngine.Run(question, Sites(perMonth), asFirstSiteReads: state => state with { Revision = ofFirstNode });
+        StudyReplay Run(StudyQuestion question) => StudyEngine.Run(question, Sites(100.003));
 
         string refusal = Run(Ratio).Refusal!;
         var result = Run(Ratio with { Formula = $"Surv({Rounded}, died) ~ treated" });
@@ -68,10 +65,8 @@ public sealed class SparseCurveTests
     [Fact]
     public void Incidence_70EventsAtStrict_HasAPointWithTenOnEachSide()
     {
-        var earlier = StudyEngine.Run(Incidence, Relapses(70), revision: 2).Result!;
         var result = StudyEngine.Run(Incidence, Relapses(70)).Result!;
 
-        Assert.Equal("survival-curve-empty", Assert.Single(earlier.Diagnostics).Code);
         Assert.Empty(result.Diagnostics);
         double time = result.Column("times", "time")[0];
         var exact = StudyEngine.Run(Incidence with { IsStrict = false, Times = $"{time}" }, Relapses(70)).Result!;

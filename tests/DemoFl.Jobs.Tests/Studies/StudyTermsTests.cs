@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
-using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -8,14 +7,11 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Jobs.Tests.Studies;
 
-/// <summary>
-/// A server can neither downgrade a study's format nor prolong a fit. Every call has new parties, as after a restart of the nodes.
-/// </summary>
+/// <summary>A server cannot prolong a fit. Every call has new parties, as after a restart of the nodes.</summary>
 public sealed class StudyTermsTests : InMemoryFolderTests
 {
     private const string Formula = "regression level=strict formula=y~age";
     private const string Columns = "regression level=strict columns=age";
-    private const string Downgrade = "lacks disclosure rules";
     private const string Contradiction = "contradict a step";
 
     private Hospitals Sites => field ??= new Hospitals(Folder);
@@ -23,97 +19,8 @@ public sealed class StudyTermsTests : InMemoryFolderTests
     [Theory]
     [InlineData(Formula)]
     [InlineData(Columns)]
-    public async Task Ask_InAWeakerFormatThanBefore_NeedsApprovalOfThatQuestion(string job)
+    public async Task Answer_AStepWithOtherSums_IsRefusedUntilTheQuestionBeginsAgain(string job)
     {
-        await Sites.AskAsync(job);
-        Sites.HasRelease3Node = true;
-
-        Assert.Contains(Downgrade, await Sites.RefusalAsync(job), StringComparison.Ordinal);
-        Assert.Equal(0, Sites.Answers);
-        for (int site = 0; site < Sites.Rows.Count; site++)
-        {
-            await Sites.RefusalAsync(job);
-            Approve(site);
-        }
-
-        await Sites.AskAsync(job);
-        Assert.Contains(Downgrade, await Sites.RefusalAsync("regression level=strict formula=y~sex"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Answer_AnEarlierRevisionUnderTheSameRunId_IsADowngradeAndAnUnknownOneIsNoUpgrade()
-    {
-        await Sites.AskAsync(Formula);
-        var second = StudyState.In(Sites.Seen[0].State.Content);
-
-        await AssertRefusedAsync(Downgrade, Formula, (second with { Revision = 0 }).ToState());
-        await AnswerAsync(Formula, (second with { Revision = int.MaxValue }).ToState());
-        await AnswerAsync(Formula, second.ToState(), new RunId(2));
-    }
-
-    [Fact]
-    public async Task Ask_UnderAServerOfRelease6AfterALaterOne_IsNoDowngrade()
-    {
-        await Sites.AskAsync(Formula);
-        Sites.Tamper = sent => (StudyState.In(sent.Content) with { Revision = 2 }).ToState();
-
-        Assert.NotEmpty((await Sites.AskAsync(Formula)).Tables);
-    }
-
-    [Fact]
-    public async Task Answer_WithoutTheChecksOfSitesThatTheseSitesHaveHad_IsADowngrade()
-    {
-        await Sites.AskAsync(Formula);
-        var counted = Sites
-            .Seen.Select(round => StudyState.In(round.State.Content))
-            .First(state => StudyReplay.Run(state).Study.Counts.ChecksSites);
-
-        // The sign of the count of rows says that all nodes know the optional rounds.
-        var unmarked = counted with { Sums = [.. counted.Sums[..^1], [-counted.Sums[^1][0], .. counted.Sums[^1][1..]]] };
-
-        await AssertRefusedAsync(Downgrade, Formula, unmarked.ToState());
-    }
-
-    [Fact]
-    public async Task Answer_ARunThatBeganBeforeTheUpgrade_KeepsItsFormatWithAWarning()
-    {
-        List<string> codes = [];
-        DiagnosticSink.Current = new DiagnosticSink(diagnostic => codes.Add(diagnostic.Code));
-        Sites.HasRelease3Node = true;
-        await Sites.AskAsync(Formula);
-        var stored = Sites.Seen[^2].State;
-        Sites.HasRelease3Node = false;
-        await Sites.AskAsync(Formula);
-
-        await AnswerAsync(Formula, stored, new RunId(1));
-
-        Assert.Contains("earlier-study-format", codes);
-        await AssertRefusedAsync(Downgrade, Formula, stored);
-    }
-
-    [Fact]
-    public async Task Ask_OtherSitesOrAnAuditedOwner_MayUseAWeakerFormat()
-    {
-        await Sites.AskAsync("regression level=audited formula=y~age");
-        Sites.Rows.Add([.. Sites.Rows[0]]);
-        Sites.HasRelease3Node = true;
-        await Sites.AskAsync(Formula);
-
-        Sites.HasRelease3Node = false;
-        await Sites.AskAsync(Formula);
-        Sites.HasRelease3Node = true;
-        Sites.IsAudited = true;
-
-        Assert.NotEmpty((await Sites.AskAsync(Formula)).Tables);
-    }
-
-    [Theory]
-    [InlineData(Formula, false)]
-    [InlineData(Columns, false)]
-    [InlineData(Columns, true)]
-    public async Task Answer_AStepWithOtherSums_IsRefusedUntilTheQuestionBeginsAgain(string job, bool hasRelease3Node)
-    {
-        Sites.HasRelease3Node = hasRelease3Node;
         await Sites.AskAsync(job);
         var last = Sites.Seen[^2].State;
 
@@ -155,12 +62,10 @@ public sealed class StudyTermsTests : InMemoryFolderTests
 
     /// <summary>In the last case another site still recruits, so the sums differ each time.</summary>
     [Theory]
-    [InlineData("regression columns=age,job", false, 0)]
-    [InlineData("regression columns=age,job", true, 0)]
-    [InlineData("table-one columns=age", false, 20)]
-    public async Task Ask_TheSameQuestionOften_NeedsNoApproval(string job, bool hasOldNode, int newRows)
+    [InlineData("regression columns=age,job", 0)]
+    [InlineData("table-one columns=age", 20)]
+    public async Task Ask_TheSameQuestionOften_NeedsNoApproval(string job, int newRows)
     {
-        Sites.HasOldNode = hasOldNode;
         for (int time = 0; time <= StepLog.MaxFits; time++)
         {
             Sites.Rows[1].AddRange(Enumerable.Range(0, newRows).Select(row => $"{30 + row}.{time}7,,cook,f,{row + 1}"));
@@ -168,30 +73,12 @@ public sealed class StudyTermsTests : InMemoryFolderTests
         }
     }
 
-    [Theory]
-    [InlineData(-1)]
-    [InlineData(NewtonFit.MaxSteps)]
-    public async Task Answer_AStepOfTheEarlierEngineOutsideTheLimit_IsRefused(int steps)
-    {
-        Sites.HasRelease3Node = true;
-        await Sites.AskAsync(Columns);
-        var forged = RegressionState.In(Sites.Seen[^2].State.Content) with { Steps = steps };
-
-        await AssertRefusedAsync("steps that a fit may take", Columns, forged.ToState());
-    }
-
     /// <summary>The same step with a slightly different number from the step before.</summary>
     private static SubjectState Forged(SubjectState state, int variant)
     {
-        if (StudyState.Find(state.Content) is { } study)
-        {
-            study.Sums[^1][1] += variant * 1e-6;
-            return study.ToState();
-        }
-
-        var earlier = RegressionState.In(state.Content);
-        earlier.Coefficients[0] += variant * 1e-6;
-        return earlier.ToState();
+        var study = StudyState.In(state.Content);
+        study.Sums[^1][1] += variant * 1e-6;
+        return study.ToState();
     }
 
     private void Approve(int site)
@@ -210,7 +97,7 @@ public sealed class StudyTermsTests : InMemoryFolderTests
     private async Task AnswerAsync(string job, SubjectState state, RunId? run = null)
     {
         var source = Sites.SourceOf(0);
-        IPartySubject party = job == Formula ? new StudyParty(() => source, 10) : new RegressionParty(() => source);
+        var party = new StudyParty(() => source, 10);
         var question = (SubjectQuestion)((NextStep.Ask)JobFactory.Make(Sites.ValuesOf(job)).About.Next(state)).Question;
         var order = Sites.OrderOf(question.Terms);
         await Sites.SumAsync([party], order with { Run = run ?? order.Run }, state);

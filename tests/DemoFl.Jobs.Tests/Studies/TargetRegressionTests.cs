@@ -21,23 +21,16 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
     /// <summary>The second question lacks two rows of the first. At level strict, their site therefore drops more at random.</summary>
     private static readonly string[] Columns = ["far,job,flat", "far,job,dose,seen"];
 
-    public static TheoryData<string, string, bool> Cases
+    public static TheoryData<string, string> Cases
     {
         get
         {
-            var cases = new TheoryData<string, string, bool>();
-            bool upgradesBetween = false;
+            var cases = new TheoryData<string, string>();
             foreach (string family in (string[])["gaussian", "binomial", "poisson"])
             {
                 foreach (string level in (string[])["auto", "strict", "audited"])
                 {
-                    // The sample alternates, so that each family and each level runs with and without an upgrade.
-                    cases.Add(family, level, upgradesBetween);
-                    upgradesBetween = !upgradesBetween;
-                    if (Effort.IsExhaustive)
-                    {
-                        cases.Add(family, level, upgradesBetween);
-                    }
+                    cases.Add(family, level);
                 }
             }
 
@@ -47,69 +40,49 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public async Task Ask_TwoQuestions_AnswersAndLogsAsRelease3(string family, string level, bool upgradesBetween)
+    public async Task Ask_TwoQuestions_AnswersAndLogsAsRelease3(string family, string level)
     {
         var sites = SitesOf(family);
-        foreach (var (index, columns) in Columns.Index())
+        foreach (string columns in Columns)
         {
-            sites.HasRelease3Node = upgradesBetween && index == 0;
             var expected = Expected($"{family} {level} {columns}");
             var actual = await OutcomeAsync(sites, JobOf(family, level, columns));
-            if (level != "audited" && !sites.HasRelease3Node)
+            if (level == "audited")
+            {
+                // One more round looks at the incomplete rows.
+                actual["rounds"] = (int)actual["rounds"]! - 1;
+            }
+            else
             {
                 // Release 3 lacked the linear test, which takes two rounds and more where a site has an isolated row.
                 Assert.True((int)actual["rounds"]! >= (int)expected["rounds"]! + 2);
                 actual["rounds"] = (int)expected["rounds"]!;
             }
 
-            if (level == "audited" && !sites.HasRelease3Node)
-            {
-                // One more round looks at the incomplete rows.
-                actual["rounds"] = (int)actual["rounds"]! - 1;
-            }
-
-            if (!sites.HasRelease3Node)
-            {
-                expected["result"]![SitesWithRows.Field] = JsonNode.Parse("3");
-            }
-
+            expected["result"]![SitesWithRows.Field] = JsonNode.Parse("3");
             AssertSame(expected, actual);
-            Assert.Equal(sites.HasRelease3Node, StudyState.Find(sites.Seen[^1].State.Content) is null);
-        }
-    }
-
-    [Fact]
-    public async Task Ask_WithANodeOfRelease2_AnswersAndLogsAsRelease3()
-    {
-        var sites = SitesOf("binomial");
-        sites.HasOldNode = true;
-        foreach (string columns in Columns)
-        {
-            AssertSame(Expected($"binomial release-2 {columns}"), await OutcomeAsync(sites, JobOf("binomial", "auto", columns)));
         }
     }
 
     /// <summary>The states are those before the recount, the second dry run and the third iteration, and the last.</summary>
     [Fact]
-    public async Task Resume_AStoredRunOfRelease3_EndsWithItsResult()
+    public async Task Resume_AStoredRunOfRelease3_IsRefusedWithTheRemedy()
     {
         var sites = SitesOf("binomial");
         string[] states = File.ReadAllLines(PathOf("states.jsonl"));
         Assert.Equal(4, states.Length);
         foreach (string state in states)
         {
-            var result = await sites.AskAsync(JobOf("binomial", "auto", Columns[0]), stored: new(Encoding.UTF8.GetBytes(state)));
-            AssertSame(Expected($"binomial auto {Columns[0]}")["result"], result.Details);
+            var resumed = sites.AskAsync(JobOf("binomial", "auto", Columns[0]), stored: new(Encoding.UTF8.GetBytes(state)));
+            var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => resumed);
+            Assert.Contains("job retry", refusal.Message, StringComparison.Ordinal);
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Read_TheLastStateOfEitherEngine_HasTheResult(bool hasRelease3Node)
+    [Fact]
+    public async Task Read_TheLastState_HasTheResult()
     {
         var sites = SitesOf("gaussian");
-        sites.HasRelease3Node = hasRelease3Node;
         var result = await sites.AskAsync(JobOf("gaussian", "auto", Columns[0]));
 
         Assert.Equal(result.Column("coefficients", "coefficient"), Regression.Read(Folder["last.state"]).Coefficients.Select(c => c.Value));
@@ -133,14 +106,11 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", false)]
-    [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", true)]
-    [InlineData("1000000001,cook,1,1,2020-01-01,-1", "negative values", false)]
-    [InlineData("1000000001,cook,1,1,2020-01-01,-1", "negative values", true)]
-    public async Task Ask_WithAnUnusableCount_IsRefusedByEitherEngine(string row, string reason, bool hasRelease3Node)
+    [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates")]
+    [InlineData("1000000001,cook,1,1,2020-01-01,-1", "negative values")]
+    public async Task Ask_WithAnUnusableCount_IsRefused(string row, string reason)
     {
         var sites = SitesOf("poisson");
-        sites.HasRelease3Node = hasRelease3Node;
         sites.Rows[1].Add(row);
         Assert.Contains(reason, await sites.RefusalAsync(JobOf("poisson", "audited", "far")), StringComparison.Ordinal);
     }
@@ -193,7 +163,7 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
             sketch.Checksum = null;
         }
 
-        log.Write(bytes);
+        bytes.Write(StoredLogs.AsVersion1(log));
         foreach (var question in sites.QuestionsAt(site))
         {
             string json = JsonSerializer.Serialize(question with { Time = default }, QuestionLogJson.Default.LoggedQuestion);

@@ -127,25 +127,6 @@ public sealed partial class WeightedComparisonTests : InMemoryFolderTests
         Assert.All([result.Subheading, result.Notes[0], string.Concat(result.Methods)], text => Assert.Contains(words, text));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void EffectInTheTreated_WithAnEarlierNode_IsRefused(bool isRelease6)
-    {
-        var question = Question("cox", Deaths, BySeverity) with { Estimand = Propensity.Att };
-        Func<StudyState, StudyState> earlier = state =>
-            state with
-            {
-                Question = state.Question with { Estimand = null },
-                Revision = isRelease6 ? state.Revision : 1,
-            };
-
-        var study = StudyEngine.Run(question, Alike.Draw(1), asFirstSiteReads: earlier);
-
-        Assert.Contains("does not know estimand att; upgrade it", study.Refusal, StringComparison.Ordinal);
-        Assert.False(study.Study.Sums.HasBegunFit);
-    }
-
     [Fact]
     public void EffectInTheTreated_ASiteOfControlsInAStratifiedModel_IsLeftOut()
     {

@@ -9,30 +9,17 @@ internal static class StudyEngine
 {
     /// <param name="question">The question.</param>
     /// <param name="sites">Each site's rows, with a value for each field of the schema.</param>
-    /// <param name="revision">The coordinator's <see cref="StudyState.Revision"/>.</param>
-    /// <param name="hasEarlierNode">Whether the first site follows revision 1 whatever the state says, as release 5 does.</param>
-    /// <param name="asFirstSiteReads">The state as the first site's node understands it; null if it understands all of it.</param>
-    public static StudyReplay Run(
-        StudyQuestion question,
-        double[][][] sites,
-        int revision = StudyState.CurrentRevision,
-        bool hasEarlierNode = false,
-        Func<StudyState, StudyState>? asFirstSiteReads = null
-    )
+    public static StudyReplay Run(StudyQuestion question, double[][][] sites)
     {
-        asFirstSiteReads ??= hasEarlierNode ? state => state with { Revision = 1 } : null;
         string[] parties = [.. sites.Select((_, site) => $"{site}")];
-        var replay = StudyReplay.Run(new StudyState(StudyState.Current, question, parties, []) { Revision = revision });
+        var replay = StudyReplay.Run(StudyState.Of(question) with { Parties = parties });
         StudyRows[] cohorts = [.. sites.Select((rows, site) => RowsOf(replay.Study, rows, site))];
         while (replay.Next is { } round)
         {
             long[] sum = new long[round.Words];
-            foreach (var (site, rows) in cohorts.Index())
+            foreach (var rows in cohorts)
             {
-                long[] words = Answer(
-                    asFirstSiteReads is not null && site == 0 ? StudyReplay.Run(asFirstSiteReads(replay.State)) : replay,
-                    rows
-                );
+                long[] words = Answer(replay, rows);
                 Assert.Equal(sum.Length, words.Length);
                 sum = [.. sum.Zip(words, (a, b) => unchecked(a + b))];
             }

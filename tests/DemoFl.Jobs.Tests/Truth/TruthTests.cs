@@ -76,16 +76,12 @@ public sealed class TruthTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void Ask_DrawnTrials_CoverTheTruthOrWarn(string name)
     {
-        var (silent, flagged) = Count(name, StudyState.CurrentRevision);
+        var (silent, flagged) = Count(name);
 
         // A few draws cannot show a share of a tenth.
         Assert.InRange(silent, 0, Math.Max(2, Draws / 10));
         Assert.InRange(flagged, 0, Designs[name].MayWarn ? Draws : Math.Max(1, Draws / 20));
     }
-
-    [Fact]
-    public void Ask_WithThePooledWeightsOfRevision1_MissesTheTruth() =>
-        Assert.InRange(Count("prescribing levels: weighted Cox", revision: 1).Silent, Draws / 2, Draws);
 
     private static Design WeightedCox(Population sites) =>
         new(sites, Population.Question("cox", Deaths, BySeverity), sites.MarginalLogRatio(withinSites: true));
@@ -97,7 +93,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         new(sites, Population.Question("survival", Deaths, propensity) with { Times = "80" }, 1 - sites.TreatedRisk(80, false), "times");
 
     /// <summary>The draws that miss the truth without a warning, and those that are warned of.</summary>
-    private (int Silent, int Flagged) Count(string name, int revision)
+    private (int Silent, int Flagged) Count(string name)
     {
         var design = Designs[name];
         int covered = 0;
@@ -106,7 +102,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         int silent = 0;
         for (int seed = 0; seed < Draws; seed++)
         {
-            if (StudyEngine.Run(design.Question, design.Sites.Draw(seed), revision).Result is not { } result)
+            if (StudyEngine.Run(design.Question, design.Sites.Draw(seed)).Result is not { } result)
             {
                 refused++;
                 continue;
@@ -118,14 +114,13 @@ public sealed class TruthTests(ITestOutputHelper output)
             bool covers =
                 result.Column(design.Table, "low")[row] <= design.Truth && design.Truth <= result.Column(design.Table, "high")[row];
 
-            // The warning about earlier rules is newer than they are.
-            bool warns = result.Diagnostics.Any(found => found.IsWarning && found.Code != "propensity-pooled");
+            bool warns = result.Diagnostics.Any(found => found.IsWarning);
             covered += covers ? 1 : 0;
             warned += warns ? 1 : 0;
             silent += covers || warns ? 0 : 1;
         }
 
-        output.WriteLine($"{name}, revision {revision}: {covered} covered, {warned} warned, {refused} refused, {silent} missed in silence");
+        output.WriteLine($"{name}: {covered} covered, {warned} warned, {refused} refused, {silent} missed in silence");
         Assert.Equal(0, refused);
         return (silent, warned);
     }

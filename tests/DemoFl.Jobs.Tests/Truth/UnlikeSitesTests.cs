@@ -51,23 +51,6 @@ public sealed class UnlikeSitesTests
     }
 
     [Fact]
-    public void Weights_WithANodeOfRelease5_KeepItsRoundsAndWarn()
-    {
-        var mixed = StudyEngine.Run(Question("cox", Deaths, BySeverity), Prescribing.Draw(1), hasEarlierNode: true);
-
-        Assert.Equal(StudyEngine.Run(mixed.State.Question, Prescribing.Draw(1), revision: 1).State.Sums, mixed.State.Sums);
-        Assert.Equal("propensity-pooled", Assert.Single(mixed.Result!.Diagnostics).Code);
-    }
-
-    [Fact]
-    public void NewEstimates_WithANodeOfRelease5_AreRefused()
-    {
-        var question = Question("survival", Deaths) with { Competing = "transplant" };
-
-        Assert.Contains("upgrade it", StudyEngine.Run(question, Alike.Draw(1), hasEarlierNode: true).Refusal, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void Advice_ForExternalControls_FitsTheKeysThatAreSet()
     {
         var ratio = StudyEngine.Run(Question("survival", Deaths, BySeverity) with { HazardRatio = true }, External.Draw(1)).Result!;

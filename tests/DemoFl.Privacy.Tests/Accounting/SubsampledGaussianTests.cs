@@ -49,9 +49,6 @@ public sealed class SubsampledGaussianTests : FolderTests
         }
 
         Assert.Equal(PrivacyLoss.Of([Steps(0.05, 4, 400), .. spent[1..]]).EpsilonAt(1e-5), before);
-
-        // Release 2 reads the stored entries as they are.
-        Assert.True(PrivacyLoss.Of(PrivacySpending.ToStored([.. spent])).EpsilonAt(1e-5) > before);
     }
 
     private static PrivacySpending Steps(double rate, double sigma, int steps) => PrivacySpending.Subsampled(sigma / 2, rate, steps);

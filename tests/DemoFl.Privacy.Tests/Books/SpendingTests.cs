@@ -78,17 +78,20 @@ public sealed class SpendingTests : FolderTests
         );
     }
 
-    /// <summary>A release without budgets would drop them when rewriting the log, so it must reject the file.</summary>
     [Fact]
-    public void Spend_RaisesTheLogFormatVersion_AndNothingElseDoes()
+    public void Loss_InALogOfVersion2_IsKeptByTheNextEntry()
     {
-        var book = OwnerBook.Open(Path);
-        book.EnterNoised(7);
-        Assert.StartsWith("demofl book 1\n", Encoding.ASCII.GetString(File.ReadAllBytes(Path)[..14]), StringComparison.Ordinal);
-        book.Spend(PrivacySpending.Gaussian(30), Cap);
-        book.EnterNoised(8);
-        Assert.StartsWith("demofl book 2\n", Encoding.ASCII.GetString(File.ReadAllBytes(Path)[..14]), StringComparison.Ordinal);
-        Assert.True(book.Loss().EpsilonAt(Cap.Delta) > 0);
+        OwnerBook.Open(Path).Spend(PrivacySpending.Gaussian(30), Cap);
+        double epsilon = OwnerBook.Open(Path).Loss().EpsilonAt(Cap.Delta);
+
+        // Version 2 has no list of projects before the trailer, which here is two empty lists.
+        byte[] file = File.ReadAllBytes(Path);
+        byte[] content = [.. "demofl book 2\n"u8, .. file[14..^(32 + 2 + 3)], 0, 0];
+        File.WriteAllBytes(Path, [.. content, .. System.Security.Cryptography.SHA256.HashData(content)]);
+        OwnerBook.Open(Path).EnterNoised(8);
+
+        Assert.Equal("demofl book 3\n", Encoding.ASCII.GetString(File.ReadAllBytes(Path)[..14]));
+        Assert.Equal(epsilon, OwnerBook.Open(Path).Loss().EpsilonAt(Cap.Delta));
     }
 
     /// <summary>Leaders that have seen the newer log reveal the rollback to the restored copy.</summary>

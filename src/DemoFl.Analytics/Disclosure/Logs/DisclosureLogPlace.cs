@@ -25,7 +25,6 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         QuestionLog.PathOf,
         AskedQuestion.PathOf,
         OwnerBook.WeightsPathOf,
-        FormatLog.PathOf,
         StepLog.PathOf,
         LoggedFit.PathOf,
     ];

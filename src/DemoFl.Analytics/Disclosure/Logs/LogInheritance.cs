@@ -15,7 +15,6 @@ internal static class LogInheritance
         AskedQuestion.PathOf,
         OwnerBook.WeightsPathOf,
         OwnValidation.PathOf,
-        FormatLog.PathOf,
         StepLog.PathOf,
         LoggedFit.PathOf,
     ];

@@ -52,13 +52,7 @@ internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns,
         Admit(order, isEvaluation: true);
     }
 
-    /// <summary>A run of an earlier release has logged only its preparation.</summary>
-    private bool HasBegun(string run)
-    {
-        string book = dataset().Book;
-        bool hasAttempt = LoggedFit.Read(book).Exists(fit => fit.Run == run && fit.IsAttempt);
-        return hasAttempt || QuestionLog.Read(book).Any(question => question.Run == run && question.Sites is not []);
-    }
+    private bool HasBegun(string run) => LoggedFit.Read(dataset().Book).Exists(fit => fit.Run == run && fit.IsAttempt);
 
     private void AdmitFirstRound(RoundOrder order)
     {

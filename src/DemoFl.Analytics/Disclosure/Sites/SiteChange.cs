@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -12,9 +13,6 @@ internal enum SiteChangeStage
     /// <summary>The question's own dry run. A site that needs the other stages answers 1.</summary>
     DryRun,
 
-    /// <summary>Every site answers 1. Nodes of earlier releases see another dry run, and answer 0.</summary>
-    Support,
-
     /// <summary>Each site marks the parties that were missing from an earlier answer which the question repeats.</summary>
     Newcomers,
 
@@ -23,17 +21,13 @@ internal enum SiteChangeStage
 
     /// <summary>Each site verifies all signatures, adopts the set, and makes the dry run.</summary>
     Adoption,
-
-    /// <summary>A node lacks support. Each site makes the dry run, in which only this one question can be approved.</summary>
-    Unsupported,
 }
 
 /// <summary>The state of those rounds. It is a further field in the JSON of the question's first state.</summary>
 /// <param name="Stage">The next round.</param>
 /// <param name="Subject">The name in the request of the question's dry run.</param>
-/// <param name="DryRunLength">The length of that dry run.</param>
 /// <param name="Parties">The ids of those who answered it.</param>
-internal sealed record SiteChange(SiteChangeStage Stage, string Subject, int DryRunLength, string[] Parties)
+internal sealed record SiteChange(SiteChangeStage Stage, string Subject, string[] Parties)
 {
     public const int SignatureWords = (IPartyNode.SignatureBytes + sizeof(long) - 1) / sizeof(long);
 
@@ -46,7 +40,7 @@ internal sealed record SiteChange(SiteChangeStage Stage, string Subject, int Dry
     public long[] Signatures { get; init; } = [];
 
     public static SiteChange Of(SubjectOrder dryRun) =>
-        new(SiteChangeStage.DryRun, dryRun.Terms.Subject, dryRun.Length, QueryLevels.PartiesOf(dryRun));
+        new(SiteChangeStage.DryRun, dryRun.Terms.Subject, QueryLevels.PartiesOf(dryRun));
 
     /// <summary>The change in a question's state; null if it has none.</summary>
     /// <exception cref="InvalidDataException">It is malformed.</exception>
@@ -55,7 +49,7 @@ internal sealed record SiteChange(SiteChangeStage Stage, string Subject, int Dry
         try
         {
             using var json = JsonDocument.Parse(state);
-            return json.RootElement.TryGetProperty(Field, out var change) ? change.Deserialize(StudyJson.Default.SiteChange) : null;
+            return json.RootElement.TryGetProperty(Field, out var change) ? StudyMigration.OpenSiteChange(change) : null;
         }
         catch (JsonException)
         {
@@ -69,7 +63,7 @@ internal sealed record SiteChange(SiteChangeStage Stage, string Subject, int Dry
         {
             SiteChangeStage.Newcomers => Parties.Length - Marks.Length,
             SiteChangeStage.Consent => (Parties.Length * SignatureWords) - Signatures.Length,
-            _ => DryRunLength,
+            _ => QueryLevels.DryRunLength,
         };
 
     public SubjectState AddedTo(SubjectState first)
@@ -107,6 +101,7 @@ internal sealed record SiteChangeRound(SiteChange Change, IPartyNode Node, Subje
             throw new NoAnswerException("the round's parties are not those of its change of sites");
         }
 
-        return new SiteChangeRound(change, node, asked with { Terms = asked.Terms with { Length = change.DryRunLength } }, order.Length);
+        var dryRun = asked with { Terms = asked.Terms with { Length = QueryLevels.DryRunLength } };
+        return new SiteChangeRound(change, node, dryRun, order.Length);
     }
 }

@@ -29,8 +29,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
         switch (Change.Stage)
         {
             case SiteChangeStage.DryRun when NeedsConsent():
-            case SiteChangeStage.Support:
-                return AnswerOf([1, .. new long[round.Length - 1]], skipped: 0);
+                return AnswerOf([1], skipped: 0);
             case SiteChangeStage.Newcomers:
                 string[] newcomers = _history.NewcomersTo(query);
                 return AnswerOf(Array.ConvertAll(Change.Parties, party => newcomers.Contains(party) ? 1L : 0), Change.Marks.Length);

@@ -31,7 +31,7 @@ internal sealed class SiteChangeRun(IRoundSubject question, SubjectState first, 
             return question.Take(state, order, sum);
         }
 
-        if (change.Stage is SiteChangeStage.Adoption or SiteChangeStage.Unsupported)
+        if (change.Stage == SiteChangeStage.Adoption)
         {
             return question.Take(first, order, sum);
         }
@@ -49,9 +49,7 @@ internal sealed class SiteChangeRun(IRoundSubject question, SubjectState first, 
         bool isComplete = sum.Length == change.WordsLeft();
         return change.Stage switch
         {
-            SiteChangeStage.DryRun => change with { Stage = SiteChangeStage.Support },
-            SiteChangeStage.Support when sum[0] == change.Parties.Length => change with { Stage = SiteChangeStage.Newcomers },
-            SiteChangeStage.Support => change with { Stage = SiteChangeStage.Unsupported },
+            SiteChangeStage.DryRun => change with { Stage = SiteChangeStage.Newcomers },
             SiteChangeStage.Newcomers => change with
             {
                 Marks = [.. change.Marks, .. sum],

@@ -41,8 +41,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         }
 
         return !isTested && NewcomersTo(query) is [_, ..] joined
-            ? $"with an earlier answer it reveals the totals of {_requests.Told(joined)}, whose consent is missing; "
-                + "upgrade the server and nodes"
+            ? $"with an earlier answer it reveals the totals of {_requests.Told(joined)}, whose consent is missing; ask in a new job"
             : null;
     }
 

@@ -3,7 +3,7 @@ using DemoFl.Learning;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// The facts that a question's first rounds show about its cohort, and about the nodes that hold it. Immutable.
+/// The facts that a question's first rounds show about its cohort. Immutable.
 /// <see cref="RowCountRound"/> returns most of them, and <see cref="RepeatedRows"/> adds the persons. Before that, counts are 0 and flags
 /// are false. Of the analyses, only one that <see cref="Analysis.CountsOwnRows"/> sees them so.
 /// </summary>
@@ -22,29 +22,17 @@ internal sealed record CohortCounts(PersonFindings PersonFindings)
     /// <summary>Those of the missing rows whose entry equals their exit; 0 if noise could explain the count.</summary>
     public long WithoutFollowUp { get; init; }
 
-    /// <summary>The cohort's persons at all sites. Null until counted, which needs a table with repeats and no earlier node.</summary>
+    /// <summary>The cohort's persons at all sites. Null until counted, which needs a table with repeats.</summary>
     public long? Persons { get; init; }
 
     /// <summary>Whether a person may have several of the cohort's rows: some table has repeats, and no count has ruled them out.</summary>
-    public bool HasRepeats => PersonFindings.HasFlag(PersonFindings.Repeats) && Persons != Rows;
+    public bool HasRepeats => PersonFindings == PersonFindings.Repeats && Persons != Rows;
 
-    /// <summary>Whether a person is known to have several. Every node then knows the further rounds that count persons.</summary>
+    /// <summary>Whether a person is known to have several.</summary>
     public bool CountsPersons => Persons < Rows;
 
     /// <summary>Whether the method's tests and intervals would take one person's rows as independent, and must be left out.</summary>
     public bool HasDependentRows { get; init; }
-
-    /// <summary>Whether <see cref="RowCountRound"/> has been summed, in which the nodes say which optional rounds they know.</summary>
-    public bool AreNodesKnown { get; init; }
-
-    /// <summary>Whether every node knows the rounds that allow for unlike sites.</summary>
-    public bool ChecksSites { get; init; }
-
-    /// <summary>Whether every node knows the round of <see cref="MissingRows"/>, and the further counts of curves.</summary>
-    public bool HasFurtherCounts { get; init; }
-
-    /// <summary>Whether every node knows the round of <see cref="CohortFlow"/>, and those that bound quartiles closely.</summary>
-    public bool HasFlowAndQuartiles { get; init; }
 
     public static CohortCounts BeforeCounting(StudyState state) =>
         new(state.Sums is [[var signal], ..] ? (PersonFindings)(int)signal : PersonFindings.None);

@@ -40,7 +40,7 @@ internal sealed class CohortFlow
             _conditions = [.. _conditions[..last], FilterSteps.Join(_conditions[last..])];
         }
 
-        if (study.Rules.FlowsZeroWeights && study.Cohort.NonZero is not [])
+        if (study.Cohort.NonZero is not [])
         {
             // Weights of 0 share the last condition's step, whose end follows from the result anyway. So they reveal no further stage.
             var nonZero = study.Cohort.NonZero.Select(weight => new FilterStep($"{weight.Name} != 0", [weight]));
@@ -58,19 +58,13 @@ internal sealed class CohortFlow
     private long Used => _study.Counts.Persons ?? _study.Counts.Rows;
 
     /// <summary>Whether the result's count of rows with missing values is one of persons.</summary>
-    private bool IsMissingKnown => !_study.Counts.PersonFindings.HasFlag(PersonFindings.Repeats);
+    private bool IsMissingKnown => _study.Counts.PersonFindings == PersonFindings.None;
 
     /// <summary>Adds the flow to the result of a question with a filter. It comes last, so that a refused question reveals none.</summary>
     public static async Task<TaskResult> AddAsync(Study study, TaskResult result)
     {
-        if (study.State.Question.Where is not { } filter || !study.Rules.OffersFlowAndQuartiles)
+        if (study.State.Question.Where is not { } filter)
         {
-            return result;
-        }
-
-        if (!study.Counts.HasFlowAndQuartiles)
-        {
-            study.Diagnostics.Add(StudyCodes.CohortFlowWithheld.Of("There is no cohort flow, because a node is of an earlier release."));
             return result;
         }
 

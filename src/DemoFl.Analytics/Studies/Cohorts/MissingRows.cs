@@ -22,24 +22,12 @@ internal sealed class MissingRows(Study study)
 
     /// <param name="study">The question.</param>
     /// <param name="missing">The rows left out at all sites, with noise at level strict.</param>
-    /// <param name="isKnownToAll">Whether every node knows the round.</param>
-    public static async Task WarnAsync(Study study, long missing, bool isKnownToAll)
+    public static async Task WarnAsync(Study study, long missing)
     {
         var check = new MissingRows(study);
         var variables = check.Variables();
-        if (!study.Rules.OffersFurtherCounts || !study.SmallCells.IsEnough(missing) || variables is [])
+        if (!study.SmallCells.IsEnough(missing) || variables is [])
         {
-            return;
-        }
-
-        if (!isKnownToAll)
-        {
-            study.Diagnostics.Add(
-                StudyCodes.MissingRowsUnchecked.Of(
-                    "A node is of an earlier release, so it is not known whether the rows with missing values are those of one outcome "
-                        + "or group."
-                )
-            );
             return;
         }
 

@@ -7,7 +7,7 @@ internal static class SitesWithRows
     public const string Field = "sitesWithRows";
 
     /// <summary>The number below which a question is refused.</summary>
-    public static int NeededBy(Study study) => study.IsStrict && study.Rules.RequiresSitesWithRows ? study.MinSites : 0;
+    public static int NeededBy(Study study) => study.IsStrict ? study.MinSites : 0;
 
     /// <summary>The warning about a column that whole sites lack.</summary>
     public static Diagnostic WithoutValues(string column, long emptySites, int asked) =>

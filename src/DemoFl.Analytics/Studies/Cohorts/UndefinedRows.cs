@@ -10,7 +10,7 @@ internal static class UndefinedRows
         var variables = study.Analysis.Variables.Concat(study.Cohort.Required);
         var withFilter = variables.Append(study.Cohort.Filter).OfType<RowExpression>();
         RowExpression[] computed = [.. withFilter.Where(IsComputed).DistinctBy(variable => variable.Key)];
-        if (!study.Rules.CountsUndefinedRows || computed is [])
+        if (computed is [])
         {
             return;
         }

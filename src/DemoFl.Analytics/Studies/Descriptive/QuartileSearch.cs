@@ -8,7 +8,7 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>
 /// Finds a group's quartiles one decimal digit per round, from counts of rows up to the points of a public grid. It serves level strict,
-/// whose counts have noise, and nodes that lack the <see cref="ExactQuartileSearch"/>. Values are rounded up to the grid.
+/// whose counts have noise. The other levels use <see cref="ExactQuartileSearch"/>. Values are rounded up to the grid.
 /// </summary>
 internal sealed class QuartileSearch
 {
@@ -28,11 +28,8 @@ internal sealed class QuartileSearch
 
     private readonly GroupValues _values;
 
-    /// <summary>The ranks that noise can add to a count or take from it; 0 if the counts are exact.</summary>
+    /// <summary>The ranks that noise can add to a count or take from it. The ranks at this margin are searched too.</summary>
     private readonly long _margin;
-
-    /// <summary>Whether the ranks at that margin are searched too, which bound each quartile closely.</summary>
-    private readonly bool _searchesMargins;
 
     /// <summary>For each order statistic by rank, the grid point that bounds it from above.</summary>
     private readonly Dictionary<long, double> _upper;
@@ -45,8 +42,7 @@ internal sealed class QuartileSearch
     private QuartileSearch(Study study, GroupValues values)
     {
         _values = values;
-        _margin = study.IsStrict ? SmallestCount.Noise.Bound(study.State.Parties.Length, Rarity) - 1 : 0;
-        _searchesMargins = study.IsStrict && study.Counts.HasFlowAndQuartiles;
+        _margin = SmallestCount.Noise.Bound(study.State.Parties.Length, Rarity) - 1;
         _exponent = (int)Math.Clamp(Math.Ceiling(Math.Log10(values.Radius / 4)), HasFractions ? -30 : 0, 30);
         double mean = values.Moments.Mean;
         double top = Math.Ceiling((mean + values.Radius) / Step);
@@ -54,7 +50,7 @@ internal sealed class QuartileSearch
 
         // A bound tells of the values beyond it, so it needs m of them, like a quartile.
         var margins = values.Positions.SelectMany(p => new[] { RankBelow(p), RankAbove(p) });
-        var allowed = margins.Where(rank => _searchesMargins && rank > study.MinRows && rank <= values.Moments.Count - study.MinRows);
+        var allowed = margins.Where(rank => rank > study.MinRows && rank <= values.Moments.Count - study.MinRows);
         var neighbours = values.Positions.SelectMany(p => new[] { (long)p, (long)Math.Ceiling(p) });
         _upper = neighbours.Union(allowed).ToDictionary(rank => rank, _ => top);
     }
@@ -125,21 +121,13 @@ internal sealed class QuartileSearch
 
         // A site refuses a table with a value below the schema's minimum.
         double minimum = Math.Min(_values.Variable.Column?.Minimum ?? double.NegativeInfinity, value);
-        double least = Math.Max(LeastOf(point), minimum);
-        if (_margin == 0)
-        {
-            return new Quartile(value, least, value);
-        }
 
         // A count that has reached a rank at the margin has reached the quartile's rank without its noise.
         var lower = _upper.Where(known => known.Key <= RankBelow(position)).Select(known => LeastOf(known.Value));
         var higher = _upper.Where(known => known.Key >= RankAbove(position)).Select(known => ValueOf(known.Value));
         double from = lower.Append(minimum).Max();
         double to = higher.DefaultIfEmpty(double.PositiveInfinity).Min();
-
-        // Without those ranks only the other quartiles bound this one, and only the grid's share of the error is known.
-        double error = _searchesMargins ? Math.Max(value - from, to - value) : value - least;
-        return new Quartile(value, from, to) { Error = error };
+        return new Quartile(value, from, to) { Error = Math.Max(value - from, to - value) };
     }
 
     /// <summary>Whether the grid has the resolution, and no quartile is shown as a range because of the grid alone.</summary>
@@ -154,7 +142,7 @@ internal sealed class QuartileSearch
 
         var quartiles = ToQuartiles();
         var ranges = quartiles.All.Where(quartiles.IsRange);
-        return !_searchesMargins || ranges.All(quartile => Math.Round((quartile.To - quartile.From) / Step) > NoiseSteps);
+        return ranges.All(quartile => Math.Round((quartile.To - quartile.From) / Step) > NoiseSteps);
     }
 
     /// <summary>The first of the ascending edges that a value exceeds by rounding at most; -1 if there is none.</summary>

@@ -177,7 +177,7 @@ internal sealed class TableOne : Analysis
         Func<long, bool> isNone = count => count == 0;
         bool[][] varies = await study.Cells.TestAsync([.. numbers.Select(number => (groups.Varying(number), isEnough))]);
         bool[] shown = Array.ConvertAll(varies, cells => !cells.Contains(false));
-        if (study.Counts.ChecksSites && !study.IsStrict)
+        if (!study.IsStrict)
         {
             var indices = Enumerable.Range(0, numbers.Length);
             int[] partial = [.. indices.Where(i => !shown[i] && varies[i].Contains(true))];
@@ -196,8 +196,7 @@ internal sealed class TableOne : Analysis
     /// <summary>Counts the sites that have rows, but no value in a column. Level strict uses only complete rows.</summary>
     private static async Task WarnOfEmptySitesAsync(Study study, RowExpression[] columns)
     {
-        bool isSupported = study.Rules.CountsSitesWithoutValues && !study.Counts.PersonFindings.HasFlag(PersonFindings.EarlierNode);
-        if (columns is [] || study.IsStrict || !isSupported)
+        if (columns is [] || study.IsStrict)
         {
             return;
         }
@@ -224,8 +223,7 @@ internal sealed class TableOne : Analysis
             groups = [.. groups.Where((_, i) => passed[i][0])];
         }
 
-        bool isExact = study.Counts.HasFlowAndQuartiles && !study.IsStrict;
-        var found = await (isExact ? ExactQuartileSearch.RunAsync(study.Sums, groups) : QuartileSearch.RunAsync(study, groups));
+        var found = await (study.IsStrict ? QuartileSearch.RunAsync(study, groups) : ExactQuartileSearch.RunAsync(study.Sums, groups));
         var byGroup = groups.Zip(found).ToDictionary();
         return [.. numbers.Select(ofNumber => Array.ConvertAll(ofNumber, byGroup.GetValueOrDefault))];
     }

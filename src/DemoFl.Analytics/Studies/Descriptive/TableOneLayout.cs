@@ -150,17 +150,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         return [.. quartiles.All.Select(quartile => quartile.Value), quartiles.Step, .. finiteEnds];
     }
 
-    private string CauseOfRanges()
-    {
-        if (study.IsStrict)
-        {
-            return "level strict adds noise to the counts; for its digits, ask in a plan or at level audited";
-        }
-
-        return study.Counts.HasFlowAndQuartiles
-            ? "the search ran out of rounds; round the column, or subtract a constant from it"
-            : "a node or the server was of an earlier release; upgrade them, and ask again";
-    }
+    private string CauseOfRanges() =>
+        study.IsStrict
+            ? "level strict adds noise to the counts; for its digits, ask in a plan or at level audited"
+            : "the search ran out of rounds; round the column, or subtract a constant from it";
 
     private IEnumerable<string> Methods()
     {

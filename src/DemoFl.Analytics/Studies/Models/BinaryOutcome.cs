@@ -43,7 +43,7 @@ internal static class BinaryOutcome
 
         // Codes such as 1 and 2 are a scale, but do not say which is the event.
         bool isDeclared = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
-        if (notes.Event == 0 && followsWords && isCategory && study.Rules.ChoosesEventByWords)
+        if (notes.Event == 0 && followsWords && isCategory)
         {
             study.Diagnostics.Add(
                 StudyCodes.EventAssumed.Of(

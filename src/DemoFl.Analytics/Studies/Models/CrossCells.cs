@@ -18,12 +18,7 @@ internal static class CrossCells
 
         RowExpression[][] crossed = [.. CrossedFactors(formula.Terms, variables).DistinctBy(TableKey)];
         double[] cells = Array.ConvertAll(crossed, factors => factors.Aggregate(1.0, (n, factor) => n * factor.Levels.Length));
-        if (
-            crossed is []
-            || !study.Rules.TestsCrossCells
-            || cells.Max() * study.MinRows > study.Counts.Rows
-            || cells.Sum() > study.Sums.MaxWords
-        )
+        if (crossed is [] || cells.Max() * study.MinRows > study.Counts.Rows || cells.Sum() > study.Sums.MaxWords)
         {
             return crossed is [];
         }

@@ -18,7 +18,11 @@ internal sealed class DesignMatrix
 
     private readonly ModelFormula _formula;
 
-    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline, TermCoding coding)
+    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
+        : this(formula, variables, hasBaseline, RCoding.Of(formula, hasBaseline)) { }
+
+    /// <summary>A design whose coding, in the form of <see cref="RCoding.Of"/>, is given.</summary>
+    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline, bool[][] coding)
     {
         Variables = variables;
         _formula = formula;
@@ -27,7 +31,7 @@ internal sealed class DesignMatrix
             _columns.Add(([], [], Product([]) with { Name = "Intercept" }));
         }
 
-        foreach (var (term, dropsReferences) in formula.Terms.Zip(coding(formula, hasBaseline)))
+        foreach (var (term, dropsReferences) in formula.Terms.Zip(coding))
         {
             IEnumerable<(int Level, RowExpression Value)[]> products =
             [
@@ -184,14 +188,7 @@ internal sealed class DesignMatrix
     public static async Task<DesignMatrix> OfAsync(Study study, ModelFormula formula, bool hasBaseline)
     {
         var variables = await MergeAsync(study, formula);
-        var design = new DesignMatrix(formula, variables, hasBaseline, study.Rules.Coding);
-        var inR = new DesignMatrix(formula, variables, hasBaseline, RCoding.Of);
-        if (!design.Columns.Select(column => column.Key).SequenceEqual(inR.Columns.Select(column => column.Key)))
-        {
-            const string Text = "an earlier release began this run, and gave its terms other columns than R does; start a new job";
-            new Misreading("coding", Text).Report(study);
-        }
-
+        var design = new DesignMatrix(formula, variables, hasBaseline);
         if (design.Columns.Length > MaxColumns)
         {
             throw new StudyRefusal(
@@ -221,12 +218,6 @@ internal sealed class DesignMatrix
     /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>
     private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
     {
-        if (!study.Rules.MergesBeforeReleveling)
-        {
-            var releveled = formula.Variables.Select(variable => ModelFormula.Releveled(variable, formula.ReferenceOf(variable)?.Category));
-            return await RareCategories.MergeAsync(study, [.. releveled]);
-        }
-
         var variables = await RareCategories.MergeAsync(study, formula.Variables);
         return [.. formula.Variables.Zip(variables, (stated, merged) => WithReference(merged, ReferenceOf(stated, merged)))];
 
@@ -244,13 +235,8 @@ internal sealed class DesignMatrix
                 return ModelFormula.Releveled(merged, reference);
             }
 
-            string? holder =
-                study.Rules.MergesUnorderedReference || study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null;
-            if (holder is null)
-            {
-                FactorReference.Lacking(merged, reference).Report(study);
-            }
-
+            string holder = study.Labels.MergedInto(merged, reference)
+                ?? throw new StudyRefusal($"the reference {reference} of '{merged.Name}' has too few rows; choose a frequent category");
             return ModelFormula.Releveled(merged, holder);
         }
     }

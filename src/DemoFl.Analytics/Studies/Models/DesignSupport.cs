@@ -17,7 +17,7 @@ internal static class DesignSupport
                 continue;
             }
 
-            if (term is [_] && study.Rules.DetectsSiteConstants && await IsConstantWithinSitesAsync(study, design, term))
+            if (term is [_] && await IsConstantWithinSitesAsync(study, design, term))
             {
                 throw new StudyRefusal(
                     $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, "
@@ -95,11 +95,9 @@ internal static class DesignSupport
         var cells = confining.Aggregate(Tabulation.Of(factors), (all, variable) => all.InGroup(design.Variables[variable], 1));
         if (numbers is not [])
         {
-            return (cells.Varying(DesignMatrix.Product(numbers)), IsEnough);
+            return (cells.Varying(DesignMatrix.Product(numbers)), rows => study.SmallCells.IsEnough(rows));
         }
 
-        return (cells, rows => study.Rules.AllowsEmptyCells ? study.SmallCells.IsEnoughOrNone(rows) : IsEnough(rows));
-
-        bool IsEnough(long rows) => study.SmallCells.IsEnough(rows);
+        return (cells, rows => study.SmallCells.IsEnoughOrNone(rows));
     }
 }

@@ -70,7 +70,7 @@ internal static class Dominance
     )
     {
         double[] sums = await study.Sums.AskAsync(RoundOf(others: new double[lengths.Length]));
-        if (sums is not [] || !study.Rules.PoolsDominance || !study.Analysis.PoolsWeights)
+        if (sums is not [] || !study.Analysis.PoolsWeights)
         {
             return sums;
         }

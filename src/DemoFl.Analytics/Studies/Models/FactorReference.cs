@@ -67,19 +67,8 @@ internal sealed record FactorReference(string? Category, int? Number = null, boo
         string inR = $"in R, the reference {number} of '{factor.Name}' is a position among the levels";
         string unknown = factor.LacksRareLevels ? "of which the schema leaves out rare ones" : "which the question's rows do not show";
         string outcome = ofPosition is null ? unknown : $"which gives {ofPosition}";
-        string text = $"{inR}, {outcome}; write the category in quotes";
-        if (Category is null)
-        {
-            throw new StudyRefusal(text);
-        }
-
-        new Misreading($"reference of {factor.Name}", text).Report(study);
-        return Category;
+        throw new StudyRefusal($"{inR}, {outcome}; write the category in quotes");
     }
-
-    /// <summary>The fault of a reference that no category of the model holds.</summary>
-    public static Misreading Lacking(RowExpression factor, string reference) =>
-        new($"{factor.Name}: {reference}", $"the reference {reference} of '{factor.Name}' has too few rows; choose a frequent category");
 
     /// <summary>The text or number of <c>"b"</c>, <c>ref = "b"</c> or <c>Treatment(reference = "b")</c>; otherwise null.</summary>
     private static Syntax? LiteralIn(Syntax option)

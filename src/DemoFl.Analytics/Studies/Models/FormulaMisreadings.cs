@@ -2,31 +2,14 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>A part of a question that has another meaning in R.</summary>
-/// <param name="Subject">The part.</param>
-/// <param name="Text">The difference and the remedy, as a refusal states them.</param>
-internal sealed record Misreading(string Subject, string Text)
-{
-    /// <summary>Refuses the question. One that an earlier release began keeps its reading, with a warning.</summary>
-    /// <exception cref="StudyRefusal">The question is new.</exception>
-    public void Report(Study study)
-    {
-        if (study.Rules.RefusesMisreadings)
-        {
-            throw new StudyRefusal(Text);
-        }
-
-        study.Diagnostics.Add(StudyCodes.NotationReadOtherwise.Of(Subject, $"{Prose.Capitalised(Text)}."));
-    }
-}
-
 /// <summary>The parts of a formula that R reads otherwise. Parsing only collects them, because stored formulas must still open.</summary>
 internal sealed class FormulaMisreadings
 {
     /// <summary>The ways in which each variable is written, by its key. To R, each is a variable of its own.</summary>
     private readonly Dictionary<string, HashSet<Spelling>> _spellings = [];
 
-    public List<Misreading> Found { get; } = [];
+    /// <summary>Each difference and its remedy, as a refusal states them.</summary>
+    public List<string> Found { get; } = [];
 
     public void AddSpelling(RowExpression variable, bool isFactor, FactorReference? reference)
     {
@@ -35,14 +18,12 @@ internal sealed class FormulaMisreadings
     }
 
     public void AddStrataInSum(Syntax strata) =>
-        Add(
-            strata.Source,
+        Found.Add(
             $"{strata.Source} is part of a sum in parentheses; write it as a term of its own, or cross it as in arm * {strata.Source}"
         );
 
     public void AddSiteColumn() =>
-        Add(
-            "site",
+        Found.Add(
             "as the groups of a random intercept, site can mean the data owners or the schema's column of that name; for the column, add "
                 + "centre = site to derive and write (1 | site:centre), and for the owners, take the column out of the schema"
         );
@@ -53,7 +34,7 @@ internal sealed class FormulaMisreadings
     {
         if (ChangesIntercept(removed))
         {
-            Add(removed.Source, $"subtracting '{removed.Source}' reverses its intercept in R; write + 1 or - 1 outside the parentheses");
+            Found.Add($"subtracting '{removed.Source}' reverses its intercept in R; write + 1 or - 1 outside the parentheses");
         }
 
         foreach (var variable in vanished)
@@ -80,12 +61,12 @@ internal sealed class FormulaMisreadings
         string outcome = formula.Response.Kind == SyntaxKind.Name ? formula.Response.Value : formula.Response.Source;
         if (Array.Exists(formula.Terms, term => term is [var only] && formula.Variables[only].Name == outcome))
         {
-            Add(outcome, $"the outcome '{outcome}' is also a term, which R would drop; leave it out of the right side");
+            Found.Add($"the outcome '{outcome}' is also a term, which R would drop; leave it out of the right side");
         }
 
         foreach (var (name, _) in formula.Offsets.CountBy(offset => offset.Name).Where(offset => offset.Value > 1))
         {
-            Add(name, $"the offset '{name}' is written more than once, and R would add it only once; write it once");
+            Found.Add($"the offset '{name}' is written more than once, and R would add it only once; write it once");
         }
     }
 
@@ -93,13 +74,10 @@ internal sealed class FormulaMisreadings
         terms.Kind == SyntaxKind.Number || ((terms.IsOperator("+") || terms.IsOperator("-")) && terms.Operands.Any(ChangesIntercept));
 
     private void AddTwoSpellings(RowExpression variable) =>
-        Add(
-            variable.Name,
+        Found.Add(
             $"the formula writes '{variable.Name}' in different ways, such as plain and in factor() or relevel(), which are different "
                 + "variables in R; write it alike in every term"
         );
-
-    private void Add(string subject, string text) => Found.Add(new Misreading(subject, text));
 
     private sealed record Spelling(bool IsFactor, FactorReference? Reference);
 }

@@ -99,7 +99,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <summary>Checks the outcome and the design, and fits the model without a random intercept.</summary>
     public async Task<GlmFit> FitAsync(Study study, bool withTests)
     {
-        if ((await study.Cells.HaveEnoughAsync(VaryingRows(study))).Contains(false))
+        if ((await study.Cells.HaveEnoughAsync(VaryingRows())).Contains(false))
         {
             throw new StudyRefusal(
                 $"too few rows differ from the rest in '{_outcome.Name}' ({study.SmallCells.Minimum}); widen the filter"
@@ -226,10 +226,10 @@ internal sealed class GlmAnalysis : ModelAnalysis
         Formula.Groups.Random is { } group ? RandomIntercept.RequireCommonSizesAsync(study, group) : Task.CompletedTask;
 
     /// <summary>The sets of rows that must be large enough for the outcome to count as varying.</summary>
-    private Tabulation[] VaryingRows(Study study)
+    private Tabulation[] VaryingRows()
     {
         var all = Tabulation.Of();
-        if (IsOfTreatment && study.Counts.ChecksSites)
+        if (IsOfTreatment)
         {
             // With external controls, the treatment varies only between sites.
             var treated = all.Where(_outcome, "treated", y => y != 0);

@@ -195,14 +195,14 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The design, once it has passed the rules on small cells and the linear test.</summary>
     protected async Task<DesignMatrix> DesignAsync(Study study)
     {
-        foreach (var misreading in Formula.Misreadings)
+        if (Formula.Misreadings is [var misreading, ..])
         {
-            misreading.Report(study);
+            throw new StudyRefusal(misreading);
         }
 
         bool hasBaseline = Strata is not null;
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
-        if (study.Counts.ChecksSites && Strata is not null && !IsOfTreatment)
+        if (Strata is not null && !IsOfTreatment)
         {
             await study.InformingSites.RequireAsync(design, Strata, InformativeStrata(study));
         }
@@ -218,7 +218,7 @@ internal abstract class ModelAnalysis : Analysis
             await IsolationTest.RequireAsync(study, withStrata, [outcome]);
         }
 
-        if (study.IsStrict && study.Rules.TestsIsolatedRows)
+        if (study.IsStrict)
         {
             await RequireHiddenRowsAsync(study, design);
         }
@@ -231,7 +231,7 @@ internal abstract class ModelAnalysis : Analysis
         study.Diagnostics.AddRange(Formula.Groups.Warnings());
         await study.LoggedWeights.DeclareAsync();
         var scaled = await ScaledVariables.ScaleAsync(study.Sums, Formula, design.Variables);
-        return new DesignMatrix(Formula, scaled, hasBaseline, study.Rules.Coding);
+        return new DesignMatrix(Formula, scaled, hasBaseline);
     }
 
     /// <summary>The test of whether the outcomes of a stratum's rows can inform a slope.</summary>
@@ -320,20 +320,15 @@ internal abstract class ModelAnalysis : Analysis
             return fits;
         }
 
-        NewtonFit StartFit(int[] indices) => NewFit(study, design, indices, intercept);
+        NewtonFit StartFit(int[] indices) => NewFit(design, indices, intercept);
     }
 
     /// <summary>A fit of some of the design's columns. It starts from the intercept, with all slopes at 0.</summary>
-    private NewtonFit NewFit(Study study, DesignMatrix design, int[] indices, double intercept)
+    private NewtonFit NewFit(DesignMatrix design, int[] indices, double intercept)
     {
         var columns = Array.ConvertAll(indices, i => design.Columns[i]);
         int interceptColumn = design.HasIntercept ? 0 : -1;
         double[] start = Array.ConvertAll(indices, i => i == interceptColumn ? intercept : 0);
-        if (!study.Rules.UsesColumnBasis)
-        {
-            return new NewtonFit(columns, start);
-        }
-
         // A site's intercept absorbs its own properties, such as its region, and leaves the propensities right.
         bool mayDropAny = IsOfTreatment && Strata is not null;
         var basis = new ColumnBasis(columns, MayDrop) { Within = Strata?.Name };

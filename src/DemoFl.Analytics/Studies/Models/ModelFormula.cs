@@ -69,7 +69,7 @@ internal sealed class ModelFormula
     public FormulaGroups Groups { get; }
 
     /// <inheritdoc cref="FormulaMisreadings"/>
-    public IEnumerable<Misreading> Misreadings => _misreadings.Found;
+    public IReadOnlyList<string> Misreadings => _misreadings.Found;
 
     /// <summary>
     /// The knots and columns of each variable that is written <c>ns(x, knots)</c>, by its key. Its own values are those of x.

@@ -101,7 +101,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width);
 
         // In a plan, InformingSites asks for the owners' consent to fewer.
-        int minSites = study is { Counts.ChecksSites: true, State.Question.IsApproved: true } ? 1 : study.MinSites;
+        int minSites = study.State.Question.IsApproved ? 1 : study.MinSites;
         var round = new StudyRound.Counts(3, IsExact: true, Count)
         {
             Redact = n => [n[0], n[1] >= minSites ? 1 : 0, n[2] >= needed ? 1 : 0],

@@ -33,7 +33,7 @@ internal static class SmallStrata
             + "keep the terms, and write the outcome as Surv(2 - case, case), where case is 1 or 0";
 
         // A weight may stand for many rows.
-        if (size < RefusedBelow && study.State.Question.Weights is null && study.Rules.RefusesSmallStrata)
+        if (size < RefusedBelow && study.State.Question.Weights is null)
         {
             throw new StudyRefusal($"the {finding}");
         }

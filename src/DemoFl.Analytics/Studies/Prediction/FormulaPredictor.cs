@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Migration;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -40,7 +41,8 @@ internal sealed class FormulaPredictor
             model.Variables.Length == Formula.Variables.Length && !model.Variables.Contains(null) && !model.Coefficients.Contains(null)
         );
         Outcome = model.Outcome.Apply(Outcome);
-        _columns = CodedColumns();
+        RowExpression[] variables = [.. model.Variables.Zip(Formula.Variables, (coding, variable) => coding.Apply(variable))];
+        _columns = FormulaMigration.DesignOf(model, Formula, variables, IsRelative).Columns;
         int width = _columns.Length;
         Require(model.Coefficients.Length == width);
         Require(model.Covariance is not { } matrix || (matrix.Length == width && matrix.All(row => row?.Length == width)));
@@ -107,15 +109,6 @@ internal sealed class FormulaPredictor
         }
 
         return Math.Sqrt(Math.Max(0, x.Zip(product, (a, b) => a * b).Sum()));
-    }
-
-    /// <summary>The design's columns. The names of the coefficients tell whether they are coded as in R, or as by release 8.</summary>
-    private RowExpression[] CodedColumns()
-    {
-        RowExpression[] variables = [.. Model.Variables.Zip(Formula.Variables, (coding, variable) => coding.Apply(variable))];
-        var columns = new DesignMatrix(Formula, variables, IsRelative, RCoding.Of).Columns;
-        bool areAsInR = columns.Select(column => column.Name).SequenceEqual(Model.Coefficients.Select(coefficient => coefficient.Term));
-        return areAsInR ? columns : new DesignMatrix(Formula, variables, IsRelative, Release8Study.CodingOf).Columns;
     }
 
     private static void Require(bool holds)

@@ -4,13 +4,12 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// Hands an analysis its sums over all sites. The n-th request gets the state's n-th sum, so the order of requests is part of the protocol,
-/// which nodes of earlier releases replay too. The first request beyond the stored sums becomes <see cref="Next"/>.
+/// Hands an analysis its sums over all sites. The n-th request gets the state's n-th sum, so the order of requests is part of the protocol.
+/// The first request beyond the stored sums becomes <see cref="Next"/>.
 /// </summary>
 /// <param name="state">The question and its sums.</param>
 /// <param name="maxWords">See <see cref="MaxWordsOf"/>.</param>
-/// <param name="signalsPersons">See <see cref="StudyRules.SignalsPersons"/>.</param>
-internal sealed class PooledSums(StudyState state, int maxWords, bool signalsPersons)
+internal sealed class PooledSums(StudyState state, int maxWords)
 {
     /// <summary>The most numbers that a round may ask for.</summary>
     private const int MaxValues = 200_000;
@@ -59,7 +58,7 @@ internal sealed class PooledSums(StudyState state, int maxWords, bool signalsPer
         if (_replayed == state.Sums.Length)
         {
             bool followsFirstDryRun = _replayed == 1;
-            Next = followsFirstDryRun && signalsPersons ? round with { SignalsPersons = true } : round;
+            Next = followsFirstDryRun ? round with { SignalsPersons = true } : round;
             return new TaskCompletionSource<double[]>().Task;
         }
 

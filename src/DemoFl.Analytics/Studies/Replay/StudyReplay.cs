@@ -73,8 +73,8 @@ internal sealed class StudyReplay
             return [.. State.Sums, round.Decode(words)];
         }
 
-        // This is the second round. Its signal is stored in place of the first round's zero, which earlier nodes ignore.
-        double[] signal = [(int)PersonSignal.TakeFrom(ref words[0], State.Parties.Length)];
+        // This is the second round. Its signal is stored in place of the first round's zero.
+        double[] signal = [(int)PersonSignal.TakeFrom(ref words[0])];
         return [signal, round.Decode(words)];
     }
 

@@ -36,14 +36,11 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
     public bool SignalsPersons { get; init; }
 
-    /// <summary>Whether the coordinator may append values to the sum that it stores.</summary>
-    public bool MayStoreMore { get; init; }
-
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
 
     /// <summary>Whether a stored sum can be this round's.</summary>
-    public virtual bool Fits(double[] stored) => stored.Length == Values || (MayStoreMore && stored.Length > Values);
+    public virtual bool Fits(double[] stored) => stored.Length == Values;
 
     /// <summary>At a party: the words that it adds to the secure sum.</summary>
     public abstract long[] Answer(StudyRows rows);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Migration;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -10,8 +11,7 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Question">The question.</param>
 /// <param name="Parties">The ids of those who answered the first round.</param>
 /// <param name="Sums">
-/// One aggregate per round; empty if a party withheld it. The first, whose value earlier nodes ignore, holds the
-/// <see cref="PersonFindings"/> of the second.
+/// One aggregate per round; empty if a party withheld it. The first holds the <see cref="PersonFindings"/> of the second.
 /// </param>
 internal sealed record StudyState(int Format, StudyQuestion Question, string[] Parties, double[][] Sums)
 {
@@ -19,10 +19,7 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
 
     public const int CurrentRevision = 5;
 
-    /// <summary>
-    /// The version of the coordinator's rules within the format, set by the first round. Nodes of release 4 ignore it, so a revision may
-    /// end a question earlier, but their answers to its rounds must stay right.
-    /// </summary>
+    /// <summary>The version of the rules within the format. Parties replay a question, so all must follow the same ones.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Revision { get; init; }
 
@@ -39,27 +36,21 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
     /// <summary>The rounds that follow the pooled result if the job sets by-site; otherwise null.</summary>
     public SiteRelease? BySite { get; init; }
 
-    /// <summary>The first state. The first round decides the format of the others.</summary>
-    public static StudyState Of(StudyQuestion question) => new(Release3Study.Format, question, [], []);
+    /// <summary>A question that has had no round.</summary>
+    public static StudyState Of(StudyQuestion question) => new(Current, question, [], []) { Revision = CurrentRevision };
 
-    /// <summary>Parses a state; null if the content is something else.</summary>
-    public static StudyState? Find(ReadOnlyMemory<byte> content)
+    /// <exception cref="InvalidDataException">The content is not a question's state, or cannot be continued.</exception>
+    public static StudyState In(ReadOnlyMemory<byte> content)
     {
         try
         {
-            return
-                JsonSerializer.Deserialize(content.Span, StudyJson.Default.StudyState) is { Format: Release3Study.Format or Current } state
-                ? state
-                : null;
+            return StudyMigration.Open(content);
         }
         catch (JsonException)
         {
-            return null;
+            throw Invalid();
         }
     }
-
-    /// <exception cref="InvalidDataException">The content is not a state of this release.</exception>
-    public static StudyState In(ReadOnlyMemory<byte> content) => Find(content) ?? throw Invalid();
 
     public static InvalidDataException Invalid() => new("The study query is invalid, or of a later release.");
 

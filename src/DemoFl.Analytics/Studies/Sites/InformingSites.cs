@@ -106,13 +106,11 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
             ? sums.AskAsync(StudyRound.DryRun with { ShowsOwnEstimate = true })
             : Task.CompletedTask;
 
-    public TaskResult AddTo(TaskResult result, Study study)
+    public TaskResult AddTo(TaskResult result)
     {
         if (_counts.Count == 0)
         {
-            return study is { Analysis.Strata: not null, Rules.OffersSiteChecks: true, Counts.ChecksSites: false }
-                ? result.With([], "A site's node is of an earlier release, so nothing checks whether an estimate is one site's own.")
-                : result;
+            return result;
         }
 
         result.Details[Field] = new JsonObject(_counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));

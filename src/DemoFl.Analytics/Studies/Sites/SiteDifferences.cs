@@ -21,7 +21,7 @@ internal static class SiteDifferences
     public static async Task<int[]> ConfoundedAsync(Study study, Residuals exposures, Residuals outcomes)
     {
         bool ignoresRepeats = study.Counts.HasRepeats && study.Cohort.Unit is null;
-        if (!study.Counts.ChecksSites || study.Counts.Sites < Math.Max(2, study.MinSites) || exposures.Count == 0 || ignoresRepeats)
+        if (study.Counts.Sites < Math.Max(2, study.MinSites) || exposures.Count == 0 || ignoresRepeats)
         {
             return [];
         }

@@ -37,11 +37,10 @@ internal static class RareCategories
             Tabulation.Of([factor, .. by]) with
             {
                 Redact = counts =>
-                    [
-                        .. study
-                            .Rules.CategoryFates(study, factor, new(study.SmallCells, [.. counts.Chunk(groups)]))
-                            .SelectMany(fate => Enumerable.Repeat(fate, groups)),
-                    ],
+                {
+                    long[] fates = FatesOf(study, factor, new CategoryCounts(study.SmallCells, [.. counts.Chunk(groups)]));
+                    return [.. fates.SelectMany(fate => Enumerable.Repeat(fate, groups))];
+                },
             }
         );
         long[][] screened = await study.Cells.ScreenAsync([.. tables]);
@@ -78,7 +77,7 @@ internal static class RareCategories
     /// Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped. The last number
     /// exceeds the count of categories if a frequent one has joined the rare ones. It does not say which.
     /// </summary>
-    public static long[] FatesOf(Study study, RowExpression factor, CategoryCounts counts)
+    private static long[] FatesOf(Study study, RowExpression factor, CategoryCounts counts)
     {
         bool isOrdered = study.Labels.IsOrdered(factor);
         int other = factor.Levels.IndexOf(Other, 0, StringComparer.OrdinalIgnoreCase);
@@ -100,7 +99,7 @@ internal static class RareCategories
     }
 
     /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
-    public static int[][] GroupsOf(long[] fates)
+    private static int[][] GroupsOf(long[] fates)
     {
         var kept = Enumerable.Range(0, fates.Length).Where(level => fates[level] > 0);
         var byFate = kept.OrderBy(level => fates[level]).GroupBy(level => fates[level]);
@@ -109,10 +108,10 @@ internal static class RareCategories
 
     private static RowExpression? Apply(Study study, RowExpression factor, long[] fates)
     {
-        int[][] groups = study.Rules.CategoryGroups(fates);
+        int[][] groups = GroupsOf(fates);
         var codes = groups.SelectMany((group, code) => group.Select(level => (level, code))).ToDictionary();
-        bool isOrdered = study.Labels.IsOrdered(factor) && study.Rules.NamesMergedCategories;
-        bool hasOther = !isOrdered && study.Rules.NamesMergedCategories && groups is [_, .., { Length: > 1 }];
+        bool isOrdered = study.Labels.IsOrdered(factor);
+        bool hasOther = !isOrdered && groups is [_, .., { Length: > 1 }];
         bool holdsFrequent = Array.Exists(fates, fate => fate > fates.Length);
         string[] labels = Array.ConvertAll(groups, group => LabelOf(Array.ConvertAll(group, level => factor.Levels[level])));
         var merged = Recode(factor, level => codes.GetValueOrDefault(level, -1), labels) with { OtherLabel = hasOther ? labels[^1] : null };

@@ -19,7 +19,7 @@ internal sealed class SmallCellRules(StudyState state, RowExpression? unit, Coho
     public bool HasNoise => state.Question.IsStrict;
 
     /// <summary>Whether <see cref="IsEnoughInBoth"/> applies. Totals count rows, so it does not if screens count persons.</summary>
-    public bool SplitsTotals => cohort.HasFurtherCounts && ScreensCountRows;
+    public bool SplitsTotals => ScreensCountRows;
 
     /// <summary>States the minimum, for messages.</summary>
     public string Minimum

@@ -72,13 +72,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
     {
         if (!IsWeighted)
         {
-            return await TestAsync();
-        }
-
-        if (!model.Study.Rules.SkipsWeightedPhSums)
-        {
-            // Earlier releases ask for these sums, so the round stays although its result is dropped.
-            await TestAsync();
+            return await ProportionalHazards.AddAsync(model, transform, outcome, (rows, timeWeight) =>
+                SiteSums(model.Study, rows, outcome, model.Fit, ofResiduals: false, timeWeight)
+            );
         }
 
         model.Study.Diagnostics.Add(
@@ -87,11 +83,6 @@ internal sealed class CoxAnalysis : ModelAnalysis
             )
         );
         return model;
-
-        Task<FittedModel> TestAsync() =>
-            ProportionalHazards.AddAsync(model, transform, outcome, (rows, timeWeight) =>
-                SiteSums(model.Study, rows, outcome, model.Fit, ofResiduals: false, timeWeight)
-            );
     }
 
     private async Task<FittedModel> FitAsync(Study study, SurvivalOutcome outcome, bool withTests)

@@ -39,15 +39,11 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     {
         double[][] edges = await new MergedEdges(study, grid, causes, chosen, IntervalsOf).ChooseAsync(_groups);
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
-        if (study.Rules.SeparatesExitsAtEdges)
-        {
-            var atEdges = _groups.Select(g =>
-                outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
-            );
-            long[][] eventsAtEdges = await study.Cells.EstimateAsync([.. atEdges]);
-            exits = [.. exits.Zip(eventsAtEdges, (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
-        }
-
+        var atEdges = _groups.Select(g =>
+            outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
+        );
+        long[][] eventsAtEdges = await study.Cells.EstimateAsync([.. atEdges]);
+        exits = [.. exits.Zip(eventsAtEdges, (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
         return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
     }
 
@@ -242,7 +238,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         // A group without edges may have too few events to count them.
         int CellOf(double time, bool isEvent)
         {
-            bool mayCountExactly = !study.IsStrict || (!isEvent && study.Rules.SeparatesExitsAtEdges);
+            bool mayCountExactly = !study.IsStrict || !isEvent;
             bool isApart = cells == Exits.Cells && mayCountExactly && IsEdge(edges, time);
             return (isApart ? 2 : 0) + (isEvent && edges is not [] ? 1 : 0);
         }

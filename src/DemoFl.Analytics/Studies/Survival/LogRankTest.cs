@@ -20,7 +20,7 @@ internal static class LogRankTest
         // The last group follows from the others.
         int width = by.Levels.Length - 1;
         var undefined = TestResult.ChiSquared(Name, double.NaN, width);
-        if (study.Counts.ChecksSites && !await study.InformingSites.AllowLogRankAsync(outcome, by))
+        if (!await study.InformingSites.AllowLogRankAsync(outcome, by))
         {
             return undefined;
         }

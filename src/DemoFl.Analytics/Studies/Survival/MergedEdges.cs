@@ -25,7 +25,7 @@ internal sealed class MergedEdges(
         long[][] screened = await study.Cells.ScreenAsync([.. intervals]);
         long[][][] noisy = [.. screened.Chunk(causes.Length)];
         double[][] edges = [.. noisy.Select(Merged)];
-        foreach (int group in study.Counts.HasFurtherCounts ? groups : [])
+        foreach (int group in groups)
         {
             if (edges[group] is [] && Array.TrueForAll(causes, cause => cause.Events[group] is not null))
             {

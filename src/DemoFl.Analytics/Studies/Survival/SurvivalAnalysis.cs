@@ -96,7 +96,7 @@ internal sealed class SurvivalAnalysis : Analysis
             causes[i] = new CountedCause(outcome, await outcome.CountEventsAsync(study, Tabulation.Of(groups)));
         }
 
-        var grid = await study.Rules.TimeGridOf(study, any.Time, _step, _times);
+        var grid = await TimeGrid.OfAsync(study, any.Time, _step, _times);
         if (Question.HazardRatio)
         {
             CurveHazardRatio.Require(study, grid, any.Time);
@@ -104,7 +104,7 @@ internal sealed class SurvivalAnalysis : Analysis
 
         var counts = new ExitCounts(study, any, by, grid);
         var curves = study.IsStrict
-            ? await counts.MergedCurvesAsync(causes, study.Rules.KeepsChosenTimes ? _times : [])
+            ? await counts.MergedCurvesAsync(causes, _times)
             : await counts.CurvesAsync(study.Weighting?.Weight);
         WarnOfShortCurves(study, curves, grid, by, causes);
         var test = by is null || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcomes[0], by);

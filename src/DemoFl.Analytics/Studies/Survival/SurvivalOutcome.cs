@@ -102,21 +102,14 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <exception cref="StudyRefusal">All cells together have too few.</exception>
     public async Task<long?[]> CountEventsAsync(Study study, Tabulation cells)
     {
-        Tabulation[] screened =
-        [
-            EventsOf(cells),
-            Tabulation.Of().Varying(Time),
-            .. study.Rules.PoolsEventMinimum ? new[] { EventsOf(Tabulation.Of()) } : [],
-        ];
+        Tabulation[] screened = [EventsOf(cells), Tabulation.Of().Varying(Time), EventsOf(Tabulation.Of())];
         bool[][] enough = await study.Cells.TestAsync([
             .. screened.Select(table => (table, (Func<long, bool>)(n => study.SmallCells.IsEnough(n)))),
         ]);
-        bool[] hasEnoughEvents = study.Rules.PoolsEventMinimum ? enough[2] : enough[0];
-        if (hasEnoughEvents.Contains(false))
+        if (!enough[2][0])
         {
-            string scope = !study.Rules.PoolsEventMinimum && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
             string cause = study.State.Question.Competing is null ? "" : $" of '{Event.Name}'";
-            throw new StudyRefusal($"too few events{cause}{scope} ({study.SmallCells.Minimum}); widen the filter");
+            throw new StudyRefusal($"too few events{cause} ({study.SmallCells.Minimum}); widen the filter");
         }
 
         if (!enough[1][0])

@@ -72,11 +72,9 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     public static async Task<TimeGrid> OfAsync(Study study, RowExpression time, double? step, double[] chosen)
     {
         var moments = (await GroupMoments.OfAsync(study.Sums, [time], Tabulation.Of()))[0][0];
-        int mostExact = study is { Counts.HasFurtherCounts: true, State.Question.HazardRatio: true }
-            ? MaxPagedIntervals
-            : MaxExactIntervals;
+        int mostExact = study.State.Question.HazardRatio ? MaxPagedIntervals : MaxExactIntervals;
         double? unit = await UnitAsync(study, time, step is { } given ? [given] : Units, mostExact);
-        double round = RoundStep(study, moments, auditedIntervals: 250);
+        double round = RoundStep(study, moments);
         bool isExact = unit is not null && !study.IsStrict;
 
         if (isExact)
@@ -101,14 +99,15 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     }
 
     /// <summary>A round step for the usual range of the times. At level strict it is coarse, because every interval adds noise.</summary>
-    public static double RoundStep(Study study, GroupMoments time, int auditedIntervals)
+    private static double RoundStep(Study study, GroupMoments time)
     {
-        int intervals = study.IsStrict ? (int)Math.Clamp(Math.Sqrt(study.Counts.Rows) / 3, 5, 50) : auditedIntervals;
+        int intervals = study.IsStrict ? (int)Math.Clamp(Math.Sqrt(study.Counts.Rows) / 3, 5, 50) : 250;
         return NiceBinEdges.Between(0, HorizonOf(time), intervals)[1];
     }
 
     /// <summary>The intervals at level strict.</summary>
-    public static int CoarseIntervals(GroupMoments time, double step) => (int)Math.Clamp(2 * HorizonOf(time) / step, 1, MaxCoarseIntervals);
+    private static int CoarseIntervals(GroupMoments time, double step) =>
+        (int)Math.Clamp(2 * HorizonOf(time) / step, 1, MaxCoarseIntervals);
 
     /// <summary>Rounding through text makes 12 steps of 365/12 exactly 365.</summary>
     public static double[] Multiples(double step, int count)

@@ -103,11 +103,7 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
                 );
             }
 
-            if (study.Counts.ChecksSites)
-            {
-                await study.InformingSites.CountEventsAsync("C-index", Times);
-            }
-
+            await study.InformingSites.CountEventsAsync("C-index", Times);
             return events;
         }
 

@@ -58,11 +58,6 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override async Task<StudyFindings> RunAsync(Study study)
     {
-        if (!study.Rules.SupportsValidation)
-        {
-            throw new StudyRefusal("a node of an earlier release does not know the task validate; upgrade it");
-        }
-
         var scored = await _source.ScoreAsync(study);
         var outcome = scored.Outcome;
         long? events = await outcome.CountEventsAsync(study);

@@ -58,7 +58,7 @@ internal static class StatsReport
     {
         string path = Directory.Exists(result) ? Path.Combine(result, RunResults.Page) : result;
         string page = File.Exists(path) ? File.ReadAllText(path) : "";
-        return (Release3Page.Read(page) is { } earlier ? ResultHtml.Of(earlier) : PageHead.BodyOf(page))
+        return (StoredResultPage.Read(page) is { } stored ? ResultHtml.Of(stored) : PageHead.BodyOf(page))
             ?? throw new CliException($"{result} is not a query's result. Give a file of --page, or a folder with a {RunResults.Page}.");
     }
 }

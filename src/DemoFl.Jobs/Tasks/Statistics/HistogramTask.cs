@@ -111,11 +111,6 @@ internal sealed class HistogramTask : QueryTask
             Diagnostics = [.. Histogram.Warnings(HistogramState.In(state))],
             Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
         };
-        if (HistogramState.In(state).Persons.HasFlag(PersonFindings.EarlierNode))
-        {
-            result = result.With([], PersonSignal.EarlierNodeNote);
-        }
-
         return HistogramState.In(state).Parties is { } parties
             ? result.AtLevel(Protection.Audited, parties.Length)
             : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");

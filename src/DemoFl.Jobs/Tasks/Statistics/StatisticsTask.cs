@@ -53,7 +53,8 @@ internal sealed class StatisticsTask : QueryTask
             return PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title);
         }
 
-        return JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
+        var job = JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
+        return QueryTexts.AsStored(job, values);
     }
 
     public override TaskResult Result(string checkpoint)

@@ -1,7 +1,8 @@
+using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Relay;
-using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
@@ -28,7 +29,7 @@ internal sealed class RegressionTask : StudyTask
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, SiteKeys.BySite.Key];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        base.Handlers.UnionBy(HandlersByLevel((_, dataset) => new RegressionParty(dataset.LoggedSource, dataset.MinRows)), h => h.Subject);
+        base.Handlers.UnionBy(HandlersByLevel((_, dataset) => new StudyParty(dataset.LoggedSource, dataset.MinRows)), h => h.Subject);
 
     protected override string Method => GlmAnalysis.Name;
 
@@ -66,18 +67,13 @@ internal sealed class RegressionTask : StudyTask
         RegressionFamily? family = Enum.TryParse(values.TextOf(StudyKeys.Family), ignoreCase: true, out RegressionFamily named)
             ? named
             : null;
-        var run = new RegressionFallback(
-            TargetRegression.QuestionOf(schema, columns, family, values.Get(TreeKeys.MinRows)),
-            values.NamedLevel(),
-            NamedKMin(values)
-        );
-        return JobOf(values, run, run.Begin, run.LongestAnswer, TargetRegression.Rounds, Name);
+        var level = values.NamedLevel();
+        var question = TargetRegression.QuestionOf(schema, columns, family, values.Get(TreeKeys.MinRows));
+        var run = new StudyRun(question with { IsStrict = level != ProtectionLevel.Audited }, minSites: NamedKMin(values));
+        var begin = FirstStates.OfRegression(question, level);
+        var job = JobOf(values, run, begin, TargetRegression.LongestAnswer(question), TargetRegression.Rounds, Name);
+        return QueryTexts.AsStored(job, values);
     }
-
-    public override TaskResult Result(string checkpoint) =>
-        File.ReadAllBytes(checkpoint) is var state && FindState(state) is null
-            ? Release3Regression.In(state).ToResult()
-            : base.Result(checkpoint);
 
     /// <summary>The schema's target on the listed columns, or on all inputs.</summary>
     private static string FormulaOf(JobValues values)

@@ -81,11 +81,12 @@ internal abstract class StudyTask : QueryTask
         return JobOf(values, run, run.Begin, SiteKeys.LongestAnswer(values, run.LongestAnswer), StudyRun.Rounds, Name);
     }
 
-    public override TaskResult Result(string checkpoint) =>
-        StudySheets.ResultOf(FindState(File.ReadAllBytes(checkpoint)) ?? throw StudyState.Invalid());
-
-    /// <summary>The state of a job's one question, also if that was answered as a plan; null for any other content.</summary>
-    protected static StudyState? FindState(byte[] content) => PlanState.Find(content)?.OnlyQuestion ?? StudyState.Find(content);
+    /// <summary>The result of the job's one question, also if that was answered as a plan.</summary>
+    public override TaskResult Result(string checkpoint)
+    {
+        byte[] content = File.ReadAllBytes(checkpoint);
+        return StudySheets.ResultOf(PlanState.Find(content)?.OnlyQuestion ?? StudyState.In(content));
+    }
 
     private PartyHandler HandlerFor(bool isStrict)
     {

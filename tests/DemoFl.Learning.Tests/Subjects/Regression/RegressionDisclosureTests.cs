@@ -117,7 +117,7 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
             "'sick' is nearly constant: fewer than 10 rows may differ, and the sums would expose them; choose another target",
             reason
         );
-        Assert.All(_play.Seen, seen => Assert.Equal(RegressionStage.Sizes, seen.State.Stage));
+        Assert.DoesNotContain(_play.Seen, round => round.IsExact);
     }
 
     /// <summary>With as many sums as data values, the rows could be reconstructed.</summary>
@@ -129,20 +129,7 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
         var (regression, reason) = await _play.AskAsync(new TableSchema([.. fields], "y"));
         Assert.Null(regression);
         Assert.Equal("it has 8 coefficients and 79 rows, and needs 10 rows for each; choose fewer columns", reason);
-        Assert.DoesNotContain(_play.Seen, seen => seen.State.Stage == RegressionStage.Steps);
-    }
-
-    /// <summary>Maliciously chosen coefficients could concentrate the weight on one row.</summary>
-    [Fact]
-    public async Task Step_AtCoefficientsThatLeaveOneRow_IsNotAnswered()
-    {
-        _rows[100][0] = "119";
-        await AskAsync(columns: ["age"]);
-        var state = _play.Seen[^1].State;
-        var forged = state with { Steps = state.Steps + 1, Coefficients = [-10 * (119 - 49.5) / 17, 10] };
-        var question = (Protocol.SubjectQuestion)((Protocol.NextStep.Ask)new RegressionRun().Next(forged.ToState())).Question;
-        var refusal = await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(forged.ToState(), question));
-        Assert.StartsWith("one of its rows dominates the regression weights", refusal.Message, StringComparison.Ordinal);
+        Assert.IsType<RegressionScales.Moments>(_play.Seen[^1]);
     }
 
     /// <summary>

@@ -7,14 +7,12 @@ namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Owners with files, and a coordinator that sees nothing but sums.</summary>
 /// <param name="folder">Holds the owners' files.</param>
-/// <param name="isJob">Whether to ask as a job does, rather than through <see cref="RegressionRun"/>.</param>
-internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
+internal sealed class RegressionPlay(TemporaryFolder folder)
 {
-    private readonly List<(NodeId Id, RegressionParty Party)> _owners = [];
-    private IRoundSubject _run = new RegressionRun();
+    private readonly List<(NodeId Id, StudyParty Party)> _owners = [];
 
-    /// <summary>The coordinator's view of each round of <see cref="RegressionRun"/>.</summary>
-    public List<(RegressionState State, long[] Sum)> Seen { get; } = [];
+    /// <summary>The rounds of the last question.</summary>
+    public List<StudyRound> Seen { get; } = [];
 
     /// <summary>An owner whose file has these lines.</summary>
     public string Join(string name, string heading, IEnumerable<string> lines, int least = 10)
@@ -22,7 +20,7 @@ internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
         string path = folder[$"{name}.csv"];
         File.WriteAllLines(path, lines.Prepend(heading));
         var source = new OwnerTableSource(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields]));
-        _owners.Add((new NodeId(Hash256.Of(System.Text.Encoding.UTF8.GetBytes(name))), new RegressionParty(() => source, least)));
+        _owners.Add((new NodeId(Hash256.Of(System.Text.Encoding.UTF8.GetBytes(name))), new StudyParty(() => source, least)));
         _owners.Sort((one, other) => one.Id.Value.CompareTo(other.Id.Value));
         return path;
     }
@@ -45,12 +43,13 @@ internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
     )
     {
         Seen.Clear();
-        var state = RegressionRun.Begin(schema, columns, family, least);
-        _run = isJob ? new RegressionFallback(TargetRegression.QuestionOf(schema, columns, family, least), level: null) : _run;
-        int longest = RegressionRun.LongestAnswer(state);
+        var asked = TargetRegression.QuestionOf(schema, columns, family, least);
+        var run = new StudyRun(asked);
+        var state = run.Begin;
+        int longest = TargetRegression.LongestAnswer(asked);
         while (true)
         {
-            if (_run.Next(state) is NextStep.End end)
+            if (run.Next(state) is NextStep.End end)
             {
                 return (
                     end.Succeeded ? DemoFl.Learning.Regression.Read(folder.Write("last.state", state.Content.ToArray())) : null,
@@ -58,14 +57,14 @@ internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
                 );
             }
 
-            var question = (SubjectQuestion)((NextStep.Ask)_run.Next(state)).Question;
+            var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;
             Assert.InRange(question.Terms.Length, 1, longest);
-            state = await RoundAsync(state, question);
+            state = await RoundAsync(run, state, question);
         }
     }
 
     /// <summary>One round of all owners.</summary>
-    public async Task<SubjectState> RoundAsync(SubjectState state, SubjectQuestion question)
+    private async Task<SubjectState> RoundAsync(StudyRun run, SubjectState state, SubjectQuestion question)
     {
         var order = new SubjectOrder(
             default,
@@ -90,8 +89,8 @@ internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
         }
 
         var received = new RoundSum(_owners.Count, sum, lanes, []);
-        Seen.AddRange(isJob ? [] : [(RegressionState.In(state.Content), received.Integers())]);
-        return _run.Take(state, order, received).State;
+        Seen.Add(StudyReplay.Run(StudyState.In(state.Content)).Next!);
+        return run.Take(state, order, received).State;
     }
 
     private sealed class Content(ReadOnlyMemory<byte> bytes) : IRoundContent

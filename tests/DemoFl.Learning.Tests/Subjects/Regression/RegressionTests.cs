@@ -1,16 +1,17 @@
 using System.Globalization;
+using DemoFl.Analytics.Studies;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Secure aggregation over three owners' datasets gives the pooled fit.</summary>
-public abstract class RegressionTests : InMemoryFolderTests
+public sealed class RegressionTests : InMemoryFolderTests
 {
     private static readonly string[] Names = [DemoFl.Learning.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
 
     private readonly RegressionPlay _play;
 
-    private protected RegressionTests(bool isJob) => _play = new RegressionPlay(Folder, isJob);
+    public RegressionTests() => _play = new RegressionPlay(Folder);
 
     /// <summary>
     /// Results of statsmodels 0.13.5, printed by <c>known_answers.py</c>: coefficients, standard errors; deviance, null deviance, AIC,
@@ -250,7 +251,9 @@ public abstract class RegressionTests : InMemoryFolderTests
     public void Begin_WhatDoesNotGoTogether_SaysWhy(string target, RegressionFamily? family, string? columns, string message) =>
         Assert.Equal(
             message,
-            Assert.Throws<ArgumentException>(() => RegressionRun.Begin(PatientTable.Schema(target), columns?.Split(','), family)).Message
+            Assert
+                .Throws<ArgumentException>(() => TargetRegression.QuestionOf(PatientTable.Schema(target), columns?.Split(','), family, 10))
+                .Message
         );
 
     internal static void AssertClose(IEnumerable<double> expected, IEnumerable<double> actual, double tolerance = 1e-7)
@@ -261,7 +264,3 @@ public abstract class RegressionTests : InMemoryFolderTests
         }
     }
 }
-
-public sealed class JobRegressionTests() : RegressionTests(isJob: true);
-
-public sealed class Release3RegressionTests() : RegressionTests(isJob: false);

@@ -1,4 +1,3 @@
-using System.Numerics;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
@@ -175,18 +174,6 @@ public sealed class DisclosureTests : InMemoryFolderTests
         var question = (Protocol.SubjectQuestion)((Protocol.NextStep.Ask)new TableStatisticsRun().Next(state)).Question;
         var more = question with { Terms = question.Terms with { Length = question.Terms.Length + 1 } };
         await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(state, more));
-    }
-
-    /// <summary>In the rounds of release 2, a non-empty cell is signalled by a random number, not by its count.</summary>
-    [Fact]
-    public async Task Emptiness_OfACell_SaysNothingOfHowManyThereAre()
-    {
-        _play.HasOldNode = true;
-        await AskAsync();
-        var (state, sum) = _play.Seen.Single(s => s.State.Stage == StatisticsStage.Fine);
-        var words = sum.AsSpan(new StatisticsPlan(state).Parts[AnswerPart.AnyOfLevels, Ward]);
-        Assert.Equal(0, words[3]);
-        Assert.True(words[..3].ToArray().All(w => BigInteger.Abs(w) > 1_000_000));
     }
 
     private async Task<TableStatistics> AskAsync(params (int, int)[] crossed)

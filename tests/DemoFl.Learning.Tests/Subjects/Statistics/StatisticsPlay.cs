@@ -16,8 +16,6 @@ internal sealed class StatisticsPlay(TemporaryFolder folder, TableSchema schema)
 
     public TableSchema Schema => schema;
 
-    public bool HasOldNode { get; set; }
-
     /// <summary>Adds an owner with these rows: one value per field, NaN if missing.</summary>
     public string Join(string name, IEnumerable<double[]> rows, int least = 10)
     {
@@ -58,7 +56,7 @@ internal sealed class StatisticsPlay(TemporaryFolder folder, TableSchema schema)
         var order = new SubjectOrder(
             default,
             new Round(1),
-            HasOldNode ? question.LegacyTerms ?? question.Terms : question.Terms,
+            question.Terms,
             Layout.Masked,
             [.. _owners.Select(o => o.Id)],
             kMin ?? _owners.Count,

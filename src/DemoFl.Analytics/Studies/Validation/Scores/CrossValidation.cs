@@ -61,7 +61,7 @@ internal sealed class CrossValidation : ScoreSource
     {
         var whole = await _model.FitAloneAsync(study);
         var outcome = Outcome.With(whole.Outcome);
-        var fold = study.SiteVariables.Define("fold", rows => Deal(rows, outcome, GroupsOf(rows, study.Rules))) with
+        var fold = study.SiteVariables.Define("fold", rows => Deal(rows, outcome, GroupsOf(rows))) with
         {
             Levels = [.. Enumerable.Range(1, _folds).Select(k => $"{k}")],
         };
@@ -121,10 +121,10 @@ internal sealed class CrossValidation : ScoreSource
     }
 
     /// <summary>The smallest groups that divide no cluster and no person; null if there are no clusters, and nobody has two rows.</summary>
-    private RowGroups? GroupsOf(StudyRows rows, StudyRules rules)
+    private RowGroups? GroupsOf(StudyRows rows)
     {
         var clusters = Unit is null ? null : RowGroups.By(rows[Unit]);
-        if (!rules.DealsPersonsWhole || rows.Table.Persons is not { } all || all.CountIn(rows.Used) == rows.Count)
+        if (rows.Table.Persons is not { } all || all.CountIn(rows.Used) == rows.Count)
         {
             return clusters;
         }

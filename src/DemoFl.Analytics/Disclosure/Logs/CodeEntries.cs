@@ -2,7 +2,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;
 
-/// <summary>Release 7 marked code in the log of questions only by the start of its text, so that start is part of the format.</summary>
+/// <summary>The log of questions marks code only by the start of its text, so that start is part of the format.</summary>
 internal static class CodeEntries
 {
     public const string Functions = "site functions";

@@ -5,7 +5,7 @@ using System.Xml;
 namespace DemoFl.Reporting;
 
 /// <summary>Reads release 3's result.html, the only file in which it stored a figure and the tables that people see.</summary>
-internal static partial class Release3Page
+internal static partial class StoredResultPage
 {
     /// <summary>The result, with text in every cell. Null for any other page, such as that of statistics.</summary>
     public static TaskResult? Read(string page)

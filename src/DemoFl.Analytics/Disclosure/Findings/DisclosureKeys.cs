@@ -3,8 +3,8 @@ using DemoFl.Privacy;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
-/// The keys by which a stored approval lists the findings that it covers. They are the sentences that release 4 showed. Changing one
-/// would void stored approvals, or let them cover more.
+/// The keys by which a stored approval lists the findings that it covers. They read as sentences, but owners are not shown them.
+/// Changing one would void stored approvals, or let them cover more.
 /// </summary>
 internal static class DisclosureKeys
 {

@@ -2,7 +2,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Plans;
 
-/// <summary>The released format of a plan's request keeps its review only as lines of text.</summary>
+/// <summary>A plan's stored request keeps its review only as lines of text.</summary>
 internal static class StoredPlanDetails
 {
     /// <summary>The line of a review without findings. Stored requests have it, so it must not change.</summary>

@@ -1,14 +1,11 @@
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>For each term of a formula and each of its variables, whether a factor there leaves out its reference category.</summary>
-/// <param name="formula">The terms.</param>
-/// <param name="hasBaseline">Whether strata or a baseline hazard take the intercept's place.</param>
-internal delegate bool[][] TermCoding(ModelFormula formula, bool hasBaseline);
-
 /// <summary>The rule of R's <c>model.matrix</c> (Chambers and Hastie, Statistical Models in S, section 2.4.1).</summary>
 internal static class RCoding
 {
-    /// <inheritdoc cref="TermCoding"/>
+    /// <summary>For each term of a formula and each of its variables, whether a factor there leaves out its reference category.</summary>
+    /// <param name="formula">The terms.</param>
+    /// <param name="hasBaseline">Whether strata or a baseline hazard take the intercept's place.</param>
     public static bool[][] Of(ModelFormula formula, bool hasBaseline)
     {
         // Without an intercept, the first factor of all terms keeps its reference.
