@@ -9,7 +9,7 @@ internal enum Protection
     /// <summary>Exact values outside the levels. Allowing the task by name is the owner's consent.</summary>
     ByName,
 
-    /// <summary>A round of release 2 that lacks some rules of <see cref="Strict"/>. Refused by owners who name a level.</summary>
+    /// <summary>Exact values in a training job, without disclosure control. Refused by owners who name a level.</summary>
     Release2,
 
     /// <inheritdoc cref="Privacy.ProtectionLevel.Audited"/>

@@ -36,8 +36,7 @@ internal static class TreeDeclarations
             Result = "splits and leaf values",
             Caveat =
                 "A bin with one row shows the server that row's outcome. Bin edges and splits can show everyone a unique value or a rare "
-                + "category. The server can also ask for the held-out rows' classes in 1,000 bins of predictions, or for rank sums after "
-                + "any boosting round.",
+                + "category. The server can also ask for the held-out rows' rank sums after any boosting round.",
         },
         new(Private, "trees", Protection.Dp)
         {
@@ -55,7 +54,7 @@ internal static class TreeDeclarations
             Server = $"{JointView}, but no sums",
             Leader = JointLeader,
             Result = JointResult,
-            Caveat = $"{Overlap} Unless the policy names a level, the server can use weaker rounds instead.",
+            Caveat = Overlap,
             SumsStaySecret = true,
             PartiesLead = true,
         },

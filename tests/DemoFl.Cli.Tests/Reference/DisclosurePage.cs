@@ -42,7 +42,6 @@ internal static class DisclosurePage
         - Training on a table also includes its preparation, imputation and evaluation, which have their own entries.
         - A **cell** is a group of rows that a result reports on. **m** is its minimum size, `--min-rows`, which is 10 by default.
         - **X'X** and **X'WX** are the sums of products of each pair of a model's columns, without and with weights.
-        - A server can choose the [**weaker rounds**](../concepts/threat-model.md#weaker-rounds) unless your policy names a `level`.
 
         """;
 
@@ -65,7 +64,7 @@ internal static class DisclosurePage
         {
             Protection.Training => "Without a level",
             Protection.ByName => "If you allow it by name",
-            Protection.Release2 => "In weaker rounds",
+            Protection.Release2 => "Without a level",
             Protection.Approved => "If you approve it",
             _ => $"At level `{protection.ToString().ToLowerInvariant()}`",
         };

@@ -129,10 +129,23 @@ public sealed class StrictLevelTests : InMemoryFolderTests
         Assert.Equal((await Sites.AskAsync("statistics")).ToText(), (await Sites.AskAsync("statistics")).ToText());
 
     [Theory]
-    [InlineData("statistics level=audited", "statistics-strict")]
-    [InlineData("regression level=audited", "regression")]
-    public async Task Ask_AWeakerQueryThanTheGateSaw_IsRefused(string job, string subject) =>
-        Assert.StartsWith("the query has level audited", await Sites.RefusalAsync(job, subject), StringComparison.Ordinal);
+    [InlineData("statistics level=audited", "statistics-strict", "the query has level audited")]
+    [InlineData("regression level=audited", "regression-strict", "contradicts its question")]
+    public async Task Ask_AWeakerQueryThanTheGateSaw_IsRefused(string job, string subject, string reason) =>
+        Assert.Contains(reason, await Sites.RefusalAsync(job, subject), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("statistics")]
+    [InlineData("regression")]
+    public void Handlers_ForARoundWithoutALevel_AreNone(string task)
+    {
+        var dataset = new PartyDataset(_ => [], () => Sites.SourceOf(0), 10, true);
+
+        var subjects = TaskRegistry.HandlersFor([task], dataset).Keys;
+
+        Assert.Contains($"{task}-strict", subjects);
+        Assert.DoesNotContain(task, subjects);
+    }
 
     [Fact]
     public void Check_RowSubsets_RefusesOnlyThoseThatDifferByAFewRows()
@@ -163,11 +176,5 @@ public sealed class StrictLevelTests : InMemoryFolderTests
     public void Job_WithALevelThatDoesNotFit_SaysTheWayOut(string job, string expected) =>
         Assert.Contains(expected, Assert.Throws<SettingsException>(() => Sites.ValuesOf(job)).Message, StringComparison.Ordinal);
 
-    /// <summary>The first rounds' sums, without the three sites' constant signal that they count persons.</summary>
-    private long[] WordsOf(Range rounds)
-    {
-        long[] words = [.. Sites.Seen[rounds].SelectMany(round => round.Sum)];
-        words[Sites.Seen[0].Sum.Length] -= PersonSignal.Pack(0, 3);
-        return words;
-    }
+    private long[] WordsOf(Range rounds) => [.. Sites.Seen[rounds].SelectMany(round => round.Sum)];
 }

@@ -100,7 +100,7 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
 
     /// <summary>Release 8 coded the first otherwise, and took another reference in the second.</summary>
     [Theory]
-    [InlineData("y ~ age:job + age:sex")]
+    [InlineData("y ~ age:log(age) + age:sex")]
     [InlineData("y ~ relevel(job, ref = 'mayor')")]
     public async Task Resume_AModelOfRelease8ThatHasBeenCorrected_IsRefused(string formula)
     {

@@ -45,7 +45,7 @@ public sealed partial class TrialReportTests
         var sites = new Hospitals(folder);
         await sites.AskAsync("table-one by=sex columns=age");
         var state = StudyState.In(sites.Seen[^1].State.Content);
-        var rowCounts = state.Sums.First(sum => sum is [< 0, _, _]);
+        var rowCounts = state.Sums.First(sum => sum is [450, _, _]);
         rowCounts[1] = noisyCount;
 
         var result = StudyReplay.Run(state).Result!;

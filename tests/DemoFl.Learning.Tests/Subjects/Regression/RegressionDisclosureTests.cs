@@ -97,6 +97,7 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
             row[3] = index == 7 ? "250" : "5";
         }
 
+        _play.IsAudited = true;
         var (regression, _) = await AskAsync();
         Assert.Equal("smoker, dose", string.Join(", ", regression!.Unused));
         Assert.Equal(900, regression.Rows);

@@ -14,12 +14,18 @@ internal sealed class RegressionPlay(TemporaryFolder folder)
     /// <summary>The rounds of the last question.</summary>
     public List<StudyRound> Seen { get; } = [];
 
+    /// <summary>Whether the owners accept level audited, and so are not asked about findings of the linear test.</summary>
+    public bool IsAudited { get; set; }
+
     /// <summary>An owner whose file has these lines.</summary>
     public string Join(string name, string heading, IEnumerable<string> lines, int least = 10)
     {
         string path = folder[$"{name}.csv"];
         File.WriteAllLines(path, lines.Prepend(heading));
-        var source = new OwnerTableSource(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields]));
+        var source = new OwnerTableSource(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields]))
+        {
+            IsAudited = IsAudited,
+        };
         _owners.Add((new NodeId(Hash256.Of(System.Text.Encoding.UTF8.GetBytes(name))), new StudyParty(() => source, least)));
         _owners.Sort((one, other) => one.Id.Value.CompareTo(other.Id.Value));
         return path;
