@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Truth;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
 

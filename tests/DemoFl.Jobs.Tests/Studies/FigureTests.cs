@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Xml.Linq;
-using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;

@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Reporting;

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;

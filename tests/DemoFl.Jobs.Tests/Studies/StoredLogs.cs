@@ -5,7 +5,7 @@ namespace DemoFl.Jobs.Tests.Studies;
 
 internal static class StoredLogs
 {
-    /// <summary>A log without spending or projects, as releases up to 8 wrote it: with another header, and without those sections.</summary>
+    /// <summary>A log without spending or projects, as release 8 wrote it: with another header, and without those sections.</summary>
     public static byte[] AsVersion1(DisclosureLogFile log)
     {
         using var stream = new MemoryStream();

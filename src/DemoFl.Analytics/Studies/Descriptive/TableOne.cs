@@ -1,5 +1,4 @@
 using DemoFl.Analytics.BySite;
-using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
