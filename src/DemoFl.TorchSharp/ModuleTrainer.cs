@@ -294,7 +294,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
             if (PretrainedEmbeddings.WouldLose(byName[name].Value, model[name]))
             {
                 throw new FederationException(
-                    $"The model has random values for the pretrained embedding '{name}', which an earlier release never trained. "
+                    $"The model has random values for the pretrained embedding '{name}'. "
                         + "Create the layer with freeze: true to use this model, or make a new start model."
                 );
             }

@@ -27,7 +27,7 @@ internal static class PretrainedEmbeddings
         }
     }
 
-    /// <summary>A model of an earlier release has the random weight under this tensor's name, which must not replace it.</summary>
+    /// <summary>A stored model may have the random weight under this tensor's name, which must not replace it.</summary>
     public static bool IsFrozen(Tensor weight) => Corrected.TryGetValue(weight, out _) && !weight.requires_grad;
 
     /// <summary>Whether values are standard normal and unrelated to a pretrained weight, as that random weight is.</summary>

@@ -31,14 +31,7 @@ public static class PooledTrees
         return Grow(task, settings, PartyTable.Read(source, task, salt: null, cancellation), threads, cancellation);
     }
 
-    internal static BoostedTrees Grow(
-        TableTask task,
-        TreeSettings settings,
-        PartyTable table,
-        int threads,
-        CancellationToken cancellation,
-        TableMethod method = TableMethod.Adaptive
-    )
+    internal static BoostedTrees Grow(TableTask task, TreeSettings settings, PartyTable table, int threads, CancellationToken cancellation)
     {
         var state = TreeState.Of(TreeRun.Begin(task, settings));
         var arrays = new HistogramPool();
@@ -54,9 +47,7 @@ public static class PooledTrees
             {
                 if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
                 {
-                    var binning = new BinningLayout(progress);
-                    bool isFirst = progress.Stage == TreeStage.Spread;
-                    long[] counts = new long[isFirst ? method.FirstLength(binning) : binning.Length];
+                    long[] counts = new long[new BinningLayout(progress).Length];
                     BinningAnswer.Write(progress, table, counts, workers);
                     return BinningRounds.Take(progress, [], counts, log);
                 }

@@ -37,7 +37,7 @@ public sealed class MessageTextTests
         // The contents of files, and the names of units and curves.
         ("UnsupportedFormat.cs", "SQLite format 3"),
         ("SchemaText.cs", "FixedScaleGuard"),
-        ("XgboostReader.cs", "OriginsGuard"),
+        ("EarlierTrees.cs", "OriginsGuard"),
         ("TreeLogReader.cs", "TreeLogWriter.Name"),
         ("SignedRoster.cs", "SignatureMark"),
         ("KitTemplates.cs", "CommonPart"),

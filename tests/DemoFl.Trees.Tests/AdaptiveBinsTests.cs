@@ -3,7 +3,7 @@ using static DemoFl.Trees.Tests.Columns;
 
 namespace DemoFl.Trees.Tests;
 
-/// <summary>The bins and scales of exact trees follow the data, wherever it lies. Each case also shows that release 3 fails it.</summary>
+/// <summary>The bins and scales of exact trees follow the data, wherever it lies.</summary>
 public sealed class AdaptiveBinsTests : FolderTests
 {
     private static readonly TableTask Unbounded = TaskOf(new SchemaField("x", FieldType.Number), -1e30, 1e30);
@@ -35,9 +35,7 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.InRange(Explained(Folder, progress.ToModel(), fresh), 0.97, 1);
         Assert.Equal(hasOrigin, play.Warnings.Contains("float32 cannot hold the thresholds", StringComparison.Ordinal));
         Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(progress.ToModel()));
-        Assert.Equal(hasOrigin, play.Pooled(lines).AsSpan().IndexOf("needs DemoFl release 4"u8) >= 0);
-        play.Method = TableMethod.Release3;
-        Assert.InRange(Explained(Folder, await play.GrowAsync(), fresh), -1, 0.5);
+        Assert.Equal(hasOrigin, play.Pooled(lines).AsSpan().IndexOf("demofl_origins"u8) >= 0);
     }
 
     [Theory]
@@ -116,8 +114,6 @@ public sealed class AdaptiveBinsTests : FolderTests
 
         Assert.Equal("x is missing", SplitText.Of(model.Trees[0][0].Split!, model.Inputs));
         Assert.InRange(Explained(Folder, model, lines), 0.99, 1);
-        play.Method = TableMethod.Release3;
-        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.6);
     }
 
     [Fact]
@@ -127,8 +123,6 @@ public sealed class AdaptiveBinsTests : FolderTests
         string[] lines = Lines(900, u => Math.Floor(u * 4), u => Math.Floor(u * 4) % 2);
         var play = Play(task, Few with { Rounds = 1, Depth = 1, LearningRate = 1 }, lines);
         Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.99, 1);
-        play.Method = TableMethod.Release3;
-        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.5);
     }
 
     [Fact]
@@ -137,8 +131,6 @@ public sealed class AdaptiveBinsTests : FolderTests
         string[] lines = Lines(900, u => u, u => 1e-9 * Band(u));
         var play = Play(Unbounded, Few, lines);
         Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.97, 1);
-        play.Method = TableMethod.Release3;
-        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.1);
     }
 
     [Fact]
@@ -148,8 +140,6 @@ public sealed class AdaptiveBinsTests : FolderTests
         var settings = Few with { Rounds = 12, Depth = 4, MinRows = 1, Lambda = 0 };
         var play = Play(Unbounded, settings, [.. lines, "2,1e8", "3,-1e8"]);
         Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.97, 1);
-        play.Method = TableMethod.Release3;
-        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), double.MinValue, 0.1);
     }
 
     [Theory]
@@ -167,8 +157,8 @@ public sealed class AdaptiveBinsTests : FolderTests
     [InlineData(24, true)]
     public void Hessians_OfRareEventsInVeryManyRows_AreWarnedOf(int countBits, bool warns)
     {
-        var units = new GradientUnits(Patients.Sick.Objective, countBits, 1, TableMethod.Adaptive);
-        var progress = TreeProgress.Cut(Patients.Sick, Few, [], units, [], start: 1e-4f);
+        var units = new GradientUnits(Patients.Sick.Objective, countBits, 1);
+        var progress = TreeProgress.Cut(Patients.Sick, Few, units, [], start: 1e-4f);
         Assert.Equal(warns, TreeWarnings.AfterBinning(progress, 1, []) is not []);
     }
 

@@ -155,7 +155,8 @@ public sealed class JointSearchTests
                 return split.IsMissingLeft;
             }
 
-            return hasLevels ? bin != split.Part : bin < split.Part;
+            // After the single categories comes the candidate that sends all of them right.
+            return hasLevels ? bin != split.Part && split.Part < bins - 1 : bin < split.Part;
         }
 
         var left = column.Where((_, bin) => GoesLeft(bin)).ToArray();

@@ -6,10 +6,8 @@ namespace DemoFl.Trees.Tests;
 public sealed class JointTreesTests : FolderTests
 {
     /// <summary>Held-out AUC matches that of trees trained on revealed histograms.</summary>
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Run_ThreeOwners_LearnsAsMuchAsWithOpenSums(bool isRelease2)
+    [Fact]
+    public async Task Run_ThreeOwners_LearnsAsMuchAsWithOpenSums()
     {
         var settings = new TreeSettings
         {
@@ -20,7 +18,7 @@ public sealed class JointTreesTests : FolderTests
             HeldOut = 0,
             MinRows = 5,
         };
-        var (model, open, test) = await GrowBothAsync(Patients.Sick, settings, isRelease2);
+        var (model, open, test) = await GrowBothAsync(Patients.Sick, settings);
         double joint = AucOf(model, test),
             known = AucOf(open, test);
         Assert.InRange(known, 0.85, 1);
@@ -58,7 +56,7 @@ public sealed class JointTreesTests : FolderTests
     public void Begin_NumberWhoseRangeNobodyHasAgreedOn_SaysWhatToDo() =>
         Assert.Contains(
             "give it a minimum and a maximum",
-            Assert.Throws<InvalidDataException>(() => JointTreeRun.Begin(Patients.Days, new TreeSettings())).Message,
+            Assert.Throws<InvalidDataException>(() => JointProgress.Begin(Patients.Days, new TreeSettings())).Message,
             StringComparison.Ordinal
         );
 
@@ -66,23 +64,19 @@ public sealed class JointTreesTests : FolderTests
     public void Begin_Counts_SaysWhatToDo() =>
         Assert.Contains(
             "with the loss squared",
-            Assert.Throws<InvalidDataException>(() => JointTreeRun.Begin(Patients.Visits, new TreeSettings())).Message,
+            Assert.Throws<InvalidDataException>(() => JointProgress.Begin(Patients.Visits, new TreeSettings())).Message,
             StringComparison.Ordinal
         );
 
-    private async Task<(BoostedTrees Joint, BoostedTrees Open, string Test)> GrowBothAsync(
-        TableTask task,
-        TreeSettings settings,
-        bool isRelease2 = false
-    )
+    private async Task<(BoostedTrees Joint, BoostedTrees Open, string Test)> GrowBothAsync(TableTask task, TreeSettings settings)
     {
         string[] lines = Patients.Lines(task, 3000);
-        IRoundSubject run = isRelease2 ? new JointTreeRun(settings.Rounds) : new VerifiedTreeRun(settings.Rounds, isSealed: false);
-        var play = new RoundsFixture(Folder, task, run, source => new JointTreeParty(source, 1, keepsBook: false)).With(lines);
+        var run = new VerifiedTreeRun(settings.Rounds, isSealed: false);
+        var play = new RoundsFixture(Folder, task, run, source => new VerifiedTreeParty(source, 1, keepsBook: false)).With(lines);
         string pooled = play.Write("pooled", lines),
             test = play.Write("fresh", Patients.Lines(task, 2000, seed: 2));
         using var rows = SchemaRows.Open(pooled, task.Schema);
-        var joint = JointTreeRun.ModelOf(await play.RunAsync(JointTreeRun.Begin(task, settings)));
+        var joint = RoundsFixture.ModelOf(await play.RunAsync(run.Begin(task, settings)));
         return (joint, PooledTrees.Grow(task, settings, rows, pooled, threads: 2), test);
     }
 

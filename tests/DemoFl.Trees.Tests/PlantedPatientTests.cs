@@ -44,14 +44,7 @@ public sealed class PlantedPatientTests : FolderTests
         var run = new VerifiedTreeRun(Few.Rounds, isSealed: false);
         var state = await JointAsync(run, Planted);
         Assert.Equal(state.Hash, (await JointAsync(run, Twin)).Hash);
-        Assert.NotNull(JointTreeRun.ModelOf(state).Trees[0][0].Split);
-    }
-
-    [Fact]
-    public async Task CoopetitiveOfRelease2_AsDeclared_ShowsTheValue()
-    {
-        Assert.Contains(77, VerifiedTreeRun.TreesOf(await JointAsync(new JointTreeRun(1), Planted)).Trees!.Cuts[1]);
-        Assert.Contains("order statistics", Declarations.Find(JointTreeRun.Subject)!.Caveat, StringComparison.Ordinal);
+        Assert.NotNull(RoundsFixture.ModelOf(state).Trees[0][0].Split);
     }
 
     /// <summary>Only noisy sums are stored. At epsilon 1 and delta 1e-5, they may move by 1 / 3.7306 standard deviations in all.</summary>
@@ -73,8 +66,8 @@ public sealed class PlantedPatientTests : FolderTests
         Assert.InRange(Math.Sqrt(squares) / run.Noise.Deviation, 0.1, 1 / 3.7306);
     }
 
-    private Task<SubjectState> JointAsync(IRoundSubject run, string patient) =>
-        new RoundsFixture(Folder, Task, run, source => new JointTreeParty(source, Few.MinRows, keepsBook: false))
+    private Task<SubjectState> JointAsync(VerifiedTreeRun run, string patient) =>
+        new RoundsFixture(Folder, Task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false))
             .With([.. Others, patient])
-            .RunAsync(JointTreeRun.Begin(Task, Few));
+            .RunAsync(run.Begin(Task, Few));
 }

@@ -35,7 +35,6 @@ public sealed class ProtectedBinsTests : FolderTests
         Assert.InRange(values.CountBy(value => trees.Cuts[0].Count(edge => edge <= value)).Count(bin => bin.Value >= Few.MinRows), 15, 15);
         Assert.InRange(Explained(Folder, trees.ToModel(), lines), 0.7, 1);
         AssertWarning(warning, warnings);
-        Assert.InRange(Explained(Folder, (await JointAsync(task, lines, TableMethod.Release3)).Trees.ToModel(), lines), -1, 0.1);
     }
 
     [Fact]
@@ -89,7 +88,6 @@ public sealed class ProtectedBinsTests : FolderTests
         var (model, warnings) = await PrivateAsync(task, lines);
         Assert.InRange(Explained(Folder, model, lines), 0.75, 1);
         AssertWarning(warning, warnings);
-        Assert.InRange(Explained(Folder, (await PrivateAsync(task, lines, TableMethod.Release3)).Model, lines), -1, 0.5);
     }
 
     [Fact]
@@ -124,7 +122,7 @@ public sealed class ProtectedBinsTests : FolderTests
                     }
                 ),
         ];
-        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, TableMethod.Adaptive, isLast: true);
+        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, isLast: true);
         Assert.Equal((true, true, false), (histogram.Quantile(0.2) < 10, histogram.Quantile(0.9) > 26, histogram.HasFewCells));
     }
 
@@ -134,7 +132,7 @@ public sealed class ProtectedBinsTests : FolderTests
     public void Histogram_OfOneCellAmongNoiseThatAddsUp_DividesItOrWarns(long peak, double cell)
     {
         long[] counts = [.. Enumerable.Range(0, 32).Select(cell => cell == 7 ? peak : 2)];
-        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, TableMethod.Adaptive, isLast: false);
+        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, isLast: false);
         Assert.Equal((cell, cell > 0), (histogram.CellOf(7.01)!.Value, histogram.HasFewCells));
     }
 
@@ -168,27 +166,15 @@ public sealed class ProtectedBinsTests : FolderTests
 
     private static void AssertWarning(string expected, string warnings) => Assert.Matches(expected == "" ? "^$" : expected, warnings);
 
-    private async Task<(TreeProgress Trees, string Warnings)> JointAsync(
-        TableTask task,
-        string[] lines,
-        TableMethod method = TableMethod.Adaptive,
-        double rate = 1
-    )
+    private async Task<(TreeProgress Trees, string Warnings)> JointAsync(TableTask task, string[] lines, double rate = 1)
     {
         var run = new VerifiedTreeRun(Few.Rounds, isSealed: false);
-        var play = new RoundsFixture(Folder, task, run, source => new JointTreeParty(source, Few.MinRows, keepsBook: false))
-        {
-            Method = method,
-        };
+        var play = new RoundsFixture(Folder, task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false));
         var state = await play.With(lines).RunAsync(run.Begin(task, Few with { LearningRate = rate }));
         return (VerifiedTreeRun.TreesOf(new SubjectState(state.Content)).Trees!, play.Warnings);
     }
 
-    private async Task<(BoostedTrees Model, string Warnings)> PrivateAsync(
-        TableTask task,
-        string[] lines,
-        TableMethod method = TableMethod.Adaptive
-    )
+    private async Task<(BoostedTrees Model, string Warnings)> PrivateAsync(TableTask task, string[] lines)
     {
         var run = PrivateTreeRun.Calibrate(
             task,
@@ -196,7 +182,7 @@ public sealed class ProtectedBinsTests : FolderTests
             new PrivacyBudget(2, 1e-5),
             leaders: 3
         )!;
-        var play = new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source)) { Method = method };
+        var play = new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source));
         return (TreesFile.GrownIn((await play.With(lines).RunAsync(run.Begin)).Content)!, play.Warnings);
     }
 }

@@ -20,10 +20,9 @@ internal sealed class RoundsFixture(
 
     public RunId Run { get; set; }
 
-    /// <summary>Release 3 acts as if one of its nodes were connected.</summary>
-    public TableMethod Method { get; set; } = TableMethod.Adaptive;
-
     public string Warnings { get; private set; } = "";
+
+    public static BoostedTrees ModelOf(SubjectState state) => TreesFile.Read(state.Content.ToArray());
 
     /// <summary>Deals the rows out to the owners, and restarts them.</summary>
     public RoundsFixture With(IEnumerable<string> lines)
@@ -80,8 +79,8 @@ internal sealed class RoundsFixture(
     private SubjectOrder OrderOf(SubjectState state)
     {
         var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;
-        var terms = (Method == TableMethod.Release3 ? question.Release3Terms : null) ?? question.Terms;
-        return new SubjectOrder(Run, new Round(1), terms, Layout.Rotating, [.. Nodes.Select(n => n.Id)], Nodes.Length, default, default);
+        var parties = Nodes.Select(node => node.Id);
+        return new SubjectOrder(Run, new Round(1), question.Terms, Layout.Rotating, [.. parties], Nodes.Length, default, default);
     }
 
     private long[] Noised(long[] sum, NoiseTerms noise) =>

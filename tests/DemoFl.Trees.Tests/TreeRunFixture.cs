@@ -22,9 +22,6 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
     /// <summary>Minimum number of parties in round requests; null requires all.</summary>
     public int? KMin { get; set; }
 
-    /// <summary>Release 3 acts as if one of its nodes were connected.</summary>
-    public TableMethod Method { get; set; } = TableMethod.Adaptive;
-
     /// <summary>Called before each round; its result replaces the state.</summary>
     public Func<SubjectState, SubjectState> Between { get; set; } = state => state;
 
@@ -71,9 +68,7 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
             "pooled.csv",
             string.Join('\n', lines.Prepend(string.Join(',', task.Schema.Fields.Select(f => f.Name)))) + "\n"
         );
-        return Bytes(
-            PooledTrees.Grow(task, settings, PartyTable.Read(SourceOf(path), task, salt: null, default), threads, default, Method)
-        );
+        return Bytes(PooledTrees.Grow(task, settings, PartyTable.Read(SourceOf(path), task, salt: null, default), threads, default));
     }
 
     public static byte[] Bytes(BoostedTrees model)
@@ -92,7 +87,7 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
         var order = new SubjectOrder(
             default,
             new Round(1),
-            (Method == TableMethod.Release3 ? question.Release3Terms : null) ?? question.Terms,
+            question.Terms,
             Layout.Masked,
             [.. _owners.Select(o => o.Id)],
             KMin ?? _owners.Count,

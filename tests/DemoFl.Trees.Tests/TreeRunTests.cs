@@ -21,21 +21,6 @@ public sealed class TreeRunTests : FolderTests
         Assert.InRange(play.Seen.Max(s => s.Length), 1, TreeRun.LongestAnswer(Patients.Sick, Few));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Run_AfterItsFirstRound_KeepsItsMethod(bool beginsWithRelease3)
-    {
-        var play = Play(Patients.Sick, Few);
-        var method = play.Method = beginsWithRelease3 ? TableMethod.Release3 : TableMethod.Adaptive;
-        play.Between = state =>
-        {
-            play.Method = play.Seen.Count == 0 ? method : TableMethod.Adaptive;
-            return state;
-        };
-        Assert.Equal(method, TreeProgress.Read((await play.RunAsync()).Content).Method);
-    }
-
     /// <summary>A finished run resumes with more boosting rounds and matches an uninterrupted run.</summary>
     [Fact]
     public async Task Run_WithMoreRoundsThanItHad_Resumes()

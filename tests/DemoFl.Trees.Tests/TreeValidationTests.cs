@@ -25,7 +25,7 @@ public sealed class TreeValidationTests : FolderTests
         Assert.Equal(1, metrics.Rmse / Math.Sqrt(squared), 1e-9);
         Assert.Equal(1, metrics.Mae / rows.Average(r => Math.Abs((double)r.Prediction - r.Target)), 1e-9);
         Assert.Equal(1 - (squared / rows.Average(r => Math.Pow(r.Target - mean, 2))), metrics.R2, 1e-9);
-        Assert.Equal(1, progress.Validation().Read(progress.Validation().Measure([([50.5f], 49.5f)])).Loss);
+        Assert.Equal(1, new TreeValidation(progress).Read(new TreeValidation(progress).Measure([([50.5f], 49.5f)])).Loss);
 
         float Near(int row) => (float)(offset + (scale * (row + (50 * random.NextDouble()))));
     }
@@ -34,11 +34,11 @@ public sealed class TreeValidationTests : FolderTests
     public void Classification_WithClassWeights_HasTheWeightedLoss()
     {
         var progress = ProgressOf("""{"name": "y", "type": "boolean"}""", 1, 9);
-        var quality = progress.Validation().Read(Add([Measure(0), Measure(1)]));
+        var quality = new TreeValidation(progress).Read(Add([Measure(0), Measure(1)]));
         Assert.Equal(Math.Log(1 + Math.Exp(-2)) + (0.9 * 2), quality.Loss, 1e-6);
         Assert.Equal(0.5, quality.Accuracy);
 
-        long[] Measure(int label) => progress.Validation().Measure([([-2f], label)]);
+        long[] Measure(int label) => new TreeValidation(progress).Measure([([-2f], label)]);
     }
 
     /// <summary>Margins are a centre plus a spread times one of some steps; few steps give large ties.</summary>
@@ -135,6 +135,6 @@ public sealed class TreeValidationTests : FolderTests
     {
         string schema = $$"""{"fields": [{"name": "x", "type": "number"}, {{target}}], "target": "y"}""";
         var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)), classWeights: [.. weights]);
-        return TreeState.Of(TreeRun.Begin(task, new TreeSettings())).Progress with { Method = TableMethod.Adaptive };
+        return TreeState.Of(TreeRun.Begin(task, new TreeSettings())).Progress;
     }
 }

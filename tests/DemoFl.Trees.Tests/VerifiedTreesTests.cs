@@ -54,7 +54,7 @@ public sealed class VerifiedTreesTests : FolderTests
     public async Task Leaf_AtTheRoot_IsRevealedOnlyWithEnoughRows(int rows, bool isRevealed)
     {
         var (play, begin) = Start(Few);
-        var model = JointTreeRun.ModelOf(await play.With(Enumerable.Repeat("50,1,a,no,yes", rows)).RunAsync(begin));
+        var model = RoundsFixture.ModelOf(await play.With(Enumerable.Repeat("50,1,a,no,yes", rows)).RunAsync(begin));
         Assert.Equal(isRevealed, Assert.Single(model.Trees[0]).Value != 0);
     }
 
@@ -65,7 +65,7 @@ public sealed class VerifiedTreesTests : FolderTests
         var young = Enumerable.Repeat("20,1,a,no,no", 30);
         var old = Enumerable.Repeat("80,1,a,no,yes", 30);
         var state = await play.With([.. young, .. old]).RunAsync(begin, rounds: 4);
-        var tree = JointTreeRun.ModelOf(await play.With([.. young, .. old.Take(1)]).RunAsync(state)).Trees[0];
+        var tree = RoundsFixture.ModelOf(await play.With([.. young, .. old.Take(1)]).RunAsync(state)).Trees[0];
         Assert.Equal((-1, 0), (Math.Sign(tree[1].Value), Math.Sign(tree[2].Value)));
     }
 
@@ -89,17 +89,15 @@ public sealed class VerifiedTreesTests : FolderTests
         Assert.Equal(1, Assert.Single(edges[3]));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Run_AgainWithOnePatientMore_IsRefusedInItsFirstRound(bool isRelease2)
+    [Fact]
+    public async Task Run_AgainWithOnePatientMore_IsRefusedInItsFirstRound()
     {
-        IRoundSubject run = isRelease2 ? new JointTreeRun(1) : new VerifiedTreeRun(1, isSealed: false);
-        var play = new RoundsFixture(Folder, Patients.Sick, run, source => new JointTreeParty(source));
-        var begin = JointTreeRun.Begin(Patients.Sick, Few);
+        var run = new VerifiedTreeRun(1, isSealed: false);
+        var play = new RoundsFixture(Folder, Patients.Sick, run, source => new VerifiedTreeParty(source));
+        var begin = run.Begin(Patients.Sick, Few);
 
         // A roll call reveals nothing, so it binds nobody.
-        await play.With(Lines[..^1]).RunAsync(begin, rounds: isRelease2 ? 0 : 1);
+        await play.With(Lines[..^1]).RunAsync(begin, rounds: 1);
         await play.With(Lines).RunAsync(begin, rounds: 2);
         await AssertRefusedAsync("fewer than 10", play.With([.. Lines, "50,1,b,yes,yes"]).SumAsync(begin));
     }
@@ -114,10 +112,11 @@ public sealed class VerifiedTreesTests : FolderTests
         Assert.All(play.Nodes, node => Assert.Single(node.Model!.Trees));
         state = await play.With(Lines).RunAsync(new SubjectState(state.Content));
 
-        Assert.All(play.Nodes, node => Assert.Equal(TreeRunFixture.Bytes(JointTreeRun.ModelOf(known)), TreeRunFixture.Bytes(node.Model!)));
+        byte[] expected = TreeRunFixture.Bytes(RoundsFixture.ModelOf(known));
+        Assert.All(play.Nodes, node => Assert.Equal(expected, TreeRunFixture.Bytes(node.Model!)));
         Assert.Contains(
             "encrypted",
-            Assert.Throws<InvalidDataException>(() => JointTreeRun.ModelOf(state)).Message,
+            Assert.Throws<InvalidDataException>(() => RoundsFixture.ModelOf(state)).Message,
             StringComparison.Ordinal
         );
 
@@ -131,16 +130,7 @@ public sealed class VerifiedTreesTests : FolderTests
         await AssertRefusedAsync("whether the server gets the model", play.SumAsync(openBegin));
     }
 
-    [Fact]
-    public async Task Run_BegunByRelease2_ContinuesByItsRounds()
-    {
-        var (play, begin) = Start(Few);
-        var old = new RoundsFixture(Folder, Patients.Sick, new JointTreeRun(Few.Rounds), Party).With(Lines);
-        var stored = new SubjectState((await old.RunAsync(begin, rounds: 2)).Content);
-        Assert.Equal((await old.RunAsync(stored)).Hash, (await play.RunAsync(stored)).Hash);
-    }
-
-    private static JointTreeParty Party(Func<OwnerTableSource> source) => new(source, least: 10, keepsBook: false);
+    private static VerifiedTreeParty Party(Func<OwnerTableSource> source) => new(source, least: 10, keepsBook: false);
 
     private static async Task AssertRefusedAsync(string reason, Task answer) =>
         Assert.Contains(reason, (await Assert.ThrowsAsync<NoAnswerException>(() => answer)).Message, StringComparison.Ordinal);

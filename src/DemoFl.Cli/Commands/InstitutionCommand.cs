@@ -105,7 +105,7 @@ internal sealed class InstitutionCommand
         }
 
         string folder = parsed.GetValue(_folder)?.FullName ?? _config.Resolve(parsed, Path.Combine("runs", name));
-        var values = StoredJob.WithExpressionsOfRun(folder, JobAmong(peers, parsed), JobFactory.Make);
+        var values = JobAmong(peers, parsed);
         if (CodeKey.IsSetIn(values.Texts))
         {
             throw new CliException("code is set, but institutions run no job's code. Leave it out, and start the code as a --trainer.");
@@ -229,7 +229,8 @@ internal sealed class InstitutionCommand
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
         var data = hasData ? source.LoadForLedger(job) : LedgerJob.WithoutExamples(job);
         var holders = Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers);
-        var terms = LedgerJob.TermsOf(Release4Step.Resolve(job, folder), data.Train, holders);
+        var wanted = LedgerJob.TermsOf(LedgerRun.WithStep(job, folder), data.Train, holders);
+        var terms = EarlierRuns.TermsFor(LedgerRun.LedgerIn(folder), job, wanted);
         var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(_keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);

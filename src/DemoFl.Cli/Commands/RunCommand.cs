@@ -194,7 +194,7 @@ internal sealed class RunCommand
             options = options with { InProcess = CommandLine.InvokeAsync };
         }
 
-        job = job.Task.HasServer ? LocalPlan.WithDefaults(job, options) : Release4Step.Resolve(job, folder);
+        job = job.Task.HasServer ? LocalPlan.WithDefaults(job, options) : LedgerRun.WithStep(job, folder);
         bool json = parsed.GetValue(_json);
         string? report = parsed.GetValue(_report)?.FullName;
         if (parsed.GetValue(_dryRun))

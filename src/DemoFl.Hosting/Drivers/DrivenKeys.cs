@@ -62,8 +62,7 @@ internal static class DrivenKeys
     public static JobValues Of(JobEntry job, DriverOptions options)
     {
         var given = options.GivenKeys();
-        var written = options.Read(job.Settings);
-        var values = SubmittedExpressions.Apply(Array.Find(written.WithEarlierExpressions(), HasCohortOfJob) ?? written);
+        var values = SubmittedExpressions.Apply(options.Read(job.Settings)).WithStoredExpressions();
         foreach (string key in given.Keys.Order(StringComparer.Ordinal))
         {
             RequireSame(job, values, key);
@@ -92,12 +91,6 @@ internal static class DrivenKeys
         }
 
         return values;
-
-        bool HasCohortOfJob(JobValues earlier)
-        {
-            var texts = SubmittedExpressions.Apply(earlier).Texts;
-            return CohortKeys.Settings.All(setting => texts[setting.Key] == job.Settings.GetValueOrDefault(setting.Key, setting.Default));
-        }
     }
 
     private static void RequireSame(JobEntry job, JobValues values, string key)

@@ -52,14 +52,12 @@ internal sealed record LedgerInstitution
         var others = peers.Select(peer => (peer.Name, Hash256.Of(peer.PublicKey.Span)));
         Gate?.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
         var lines = new LedgerLines(output, json, Data.Test);
-        string? announced = null;
         var holders = Terms.Holders;
         var settings = new LedgerMemberSettings
         {
             Peers = Peers,
             Key = Key,
             Terms = Terms,
-            EarlierTerms = Release4Step.TermsOf(Job, Terms, Data.Train) ?? Release3Step.TermsOf(Job, Terms),
             Stop = Stop,
             Holder = new Holder(holders.Index().First(h => h.Item.Name == Name).Index, Key, Data.Train),
             Blocks = Job.Rounds,
@@ -71,6 +69,7 @@ internal sealed record LedgerInstitution
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
             Stays = json ? null : output.WriteLine,
+            Charge = Gate is null ? null : new LedgerBudget(Gate, Terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
             Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             LostVotes = block =>
                 lines.Warn(
@@ -89,34 +88,14 @@ internal sealed record LedgerInstitution
             DiagnosticSink.Report(LedgerWarnings.OfExactGradients(Job));
         }
 
-        string waiting =
-            "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions."
-            + (Terms.IsAdaptive ? " Otherwise a quorum waits 20 s, and then uses sqrt in place of adaptive." : "");
-        if (
-            await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, waiting), ConsoleLog.At(level), stop)
-            is not { } terms
-        )
-        {
-            return ExitCode.Interrupted;
-        }
-
-        Release3Step.Warn(Terms, terms);
-        if (Terms.IsAdaptive && !terms.IsAdaptive)
-        {
-            DiagnosticSink.Report(Release4Step.Fallback);
-        }
-
-        DiagnosticSink.Report(LedgerWarnings.OfNoise(Job, terms, Data.Train.Count).Select(found => found.ForOwner()));
-        settings = settings with
-        {
-            Terms = terms,
-            Charge = Gate is null ? null : new LedgerBudget(Gate, terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
-        };
-        using var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        DiagnosticSink.Report(LedgerWarnings.OfNoise(Job, Terms, Data.Train.Count).Select(found => found.ForOwner()));
+        using var recorder = new LedgerRecorder(Folder, Terms, LedgerModel.For(Terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
         var unfinished = new UnfinishedLedger(Job.Rounds);
         await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
         unfinished.Write(Folder);
-        Announce(member.Address, member.Pages, Job.Task.DeclarationOf(Job).Sentence(Layout.Plain));
+        var listening = new RunLine.Listening($"{member.Address}", member.Pages?.ToString());
+        string sentence = Job.Task.DeclarationOf(Job).Sentence(Layout.Plain);
+        output.WriteLine(json ? listening.ToJson() : $"Listening on {member.Address}. {sentence}");
         var interrupted = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(member.Completion, interrupted) == interrupted)
         {
@@ -141,15 +120,5 @@ internal sealed record LedgerInstitution
             : $"All {member.State.Height} blocks are committed. Model: {model}";
         output.WriteLine(json ? finished.ToJson() : summary);
         return ExitCode.Success;
-
-        void Announce(Uri address, Uri? pages, string sentence)
-        {
-            string line = json ? new RunLine.Listening($"{address}", pages?.ToString()).ToJson() : $"Listening on {address}. {sentence}";
-            if (line != announced)
-            {
-                output.WriteLine(line);
-                announced = line;
-            }
-        }
     }
 }

@@ -13,7 +13,18 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     /// <summary>The subfolder of a run folder that holds the blocks.</summary>
     public const string FolderName = "ledger";
 
-    private readonly LedgerFolder _ledger = new(Path.Combine(options.Folder, FolderName));
+    private readonly LedgerFolder _ledger = LedgerIn(options.Folder);
+
+    public static LedgerFolder LedgerIn(string folder) => new(Path.Combine(folder, FolderName));
+
+    /// <summary>The job with the adaptive step's defaults, unless the run folder has a ledger with another step.</summary>
+    /// <exception cref="InvalidDataException">The stored terms are damaged.</exception>
+    public static JobValues WithStep(JobValues job, string folder)
+    {
+        var ledger = LedgerIn(folder);
+        var stored = ledger.Exists ? ledger.States().First().Terms : null;
+        return stored is { IsAdaptive: false } ? job : new LedgerKeys(job).WithAdaptiveDefaults(stored);
+    }
 
     /// <summary>Runs until the last round or until stopped.</summary>
     /// <exception cref="InvalidDataException">The data or the existing blocks are invalid.</exception>
@@ -89,13 +100,11 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     private LedgerStart Resumed(LedgerTerms terms)
     {
         var start = _ledger.Open();
-        var stored = start.State.Terms;
-        if (stored.Hash != terms.Hash && stored.Hash != Release3Step.TermsOf(job, terms)?.Hash)
+        if (start.State.Terms.Hash != EarlierRuns.TermsFor(_ledger, job, terms).Hash)
         {
             throw LedgerRecorder.Changed(options.Folder);
         }
 
-        Release3Step.Warn(terms, stored);
         return start;
     }
 

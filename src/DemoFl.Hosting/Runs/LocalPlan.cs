@@ -37,11 +37,7 @@ internal sealed class LocalPlan
             .. processes.Select(process => Identities.NodeOf(process) with { Floors = floors, IsRepeatable = IsRepeatable }),
         ];
 
-        Served = FixedDeadlines.Apply(options.Folder, Job) ? Job.With(DeadlineKeys.Cap, "0s")! : Job;
-        if (Leaders.ElectionWindow is { } window)
-        {
-            Served = Served.With(DeadlineKeys.Election, window)!;
-        }
+        Served = Leaders.ElectionWindow is { } window ? Job.With(DeadlineKeys.Election, window)! : Job;
     }
 
     /// <summary>The job with its defaults. Trainers are told which keys this one sets.</summary>

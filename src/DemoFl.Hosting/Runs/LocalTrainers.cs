@@ -65,7 +65,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
     /// <summary>Passes on a line of a trainer's output, which may be a diagnostic.</summary>
     public static void Show(string line, string party, TextWriter messages, Action<Diagnostic> report)
     {
-        if (DiagnosticIn(line) is { } diagnostic)
+        if (DiagnosticLine.Parse(line) is { } diagnostic)
         {
             report(diagnostic.ForOwner());
         }
@@ -107,12 +107,6 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
             .Select(folder => Path.Combine(folder, name))
             .FirstOrDefault(File.Exists, name);
     }
-
-    /// <summary>A Python package of an earlier release prints the event <c>warning</c>.</summary>
-    private static Diagnostic? DiagnosticIn(string line) =>
-        line.StartsWith('{') && RunLine.Parse(line) is RunLine.Warning { Reason: { } text }
-            ? GeneralCodes.OfText(text)
-            : DiagnosticLine.Parse(line);
 
     private static CliException NoPython(string interpreter) =>
         new($"--trainer needs the Python package demofl, and {interpreter} is missing or lacks it. Install it, or set DEMOFL_PYTHON.");

@@ -145,7 +145,7 @@ internal sealed class RunCheck
 
             _ = CodeKey.Of(options.Resume ? job.WithInputsIn(options.Folder) : job);
             bool awaitsStart = !options.KeepsStart && job.Start == LocalParties.StartIn(options.Folder) && options.Parties[0].IsScript;
-            int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Definition.LongestAnswer;
+            int values = awaitsStart ? 0 : StoredJob.Load(options.Folder, job, JobFactory.Make).Definition.LongestAnswer;
             _warnings.AddRange(job.Task.Diagnostics(options.Resume ? job.WithInputsIn(options.Folder) : job));
             return new PartiesPlan(job, options.Parties, values, options.Folder);
         }
@@ -166,9 +166,8 @@ internal sealed class RunCheck
         try
         {
             job = !job.Task.HasServer ? StoredJob.ForLedger(options.Folder, job)
-                : !options.Resume ? job
-                : job.HasSchema ? StoredJob.Match(options.Folder, job.WithInputsIn(options.Folder), JobFactory.Make).Values
-                : job.WithInputsIn(options.Folder);
+                : options.Resume ? StoredJob.ValuesIn(options.Folder, job)
+                : job;
             _warnings.AddRange(job.Task.Diagnostics(job));
             var plan = job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
             _warnings.AddRange(plan.Diagnostics);

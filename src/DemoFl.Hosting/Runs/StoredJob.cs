@@ -1,10 +1,11 @@
 using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Ledgers;
 using DemoFl.Jobs;
 
 namespace DemoFl.Hosting.Runs;
 
 /// <summary>Makes the job for a folder that may hold a run.</summary>
-internal static partial class StoredJob
+internal static class StoredJob
 {
     /// <summary>The run's journal, and the consensus journal of a cluster or an institution.</summary>
     private static readonly string[] Journals = [RunFiles.Journal, "agreement"];
@@ -38,35 +39,30 @@ internal static partial class StoredJob
     /// <summary>Makes the job without writing to the folder.</summary>
     public static Relay.Job Load(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
-        var (job, _, isReadOtherwise) = Match(folder, values, make);
-        if (isReadOtherwise)
+        var job = make(ValuesIn(folder, values));
+        if (values.HasSchema && HasRun(folder))
         {
-            Warn(folder);
+            EarlierRuns.RequireSameReading(new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints)).Newest?.Path, job.Table);
         }
 
-        return FixedDeadlines.Apply(folder, values) ? job with { Rules = job.Rules with { DeadlineCap = null } } : job;
+        return job;
     }
 
-    /// <summary>The job and its settings: as the stored run read them, or else as given.</summary>
-    public static (Relay.Job Job, JobValues Values, bool IsReadOtherwise) Match(
-        string folder,
-        JobValues values,
-        Func<JobValues, Relay.Job> make
-    )
+    /// <summary>The settings with the folder's copies of their files, if it holds a run; otherwise as given.</summary>
+    public static JobValues ValuesIn(string folder, JobValues values) =>
+        HasRun(folder) ? values.ForResuming().WithInputsIn(folder) : values;
+
+    /// <summary>The settings of a ledger job, whose folder may hold its ledger.</summary>
+    public static JobValues ForLedger(string folder, JobValues values)
     {
-        if (TextOf(folder) is { } stored)
+        if (!values.HasSchema || !LedgerRun.LedgerIn(folder).Exists)
         {
-            values = WithStoredNotes(folder, WithExpressionsOfRun(folder, values.OfStoredRun(), make).WithInputsIn(folder));
-            foreach (var candidate in ReadingsOf(values))
-            {
-                if (OrNull(() => make(candidate)) is { } job && job.Text == stored)
-                {
-                    return (job, candidate, candidate != values);
-                }
-            }
+            return values;
         }
 
-        return (make(values), values, false);
+        var resumed = values.ForResuming();
+        EarlierRuns.RequireSameReading(Path.Combine(folder, LedgerModel.FileName), LedgerJob.TaskOf(resumed));
+        return resumed;
     }
 
     /// <summary>Whether a server, a cluster's member or an institution has begun a run in the folder.</summary>
@@ -79,7 +75,7 @@ internal static partial class StoredJob
         File.Exists(journal) ? OrNull(() => Journal.CreationIn(Journal.Peek(journal).Records, journal).Job) : null;
 
     /// <summary>An error that matters recurs, and is reported, when the job is made as given and its journal is opened.</summary>
-    private static T? OrNull<T>(Func<T?> read)
+    public static T? OrNull<T>(Func<T?> read)
         where T : class
     {
         try

@@ -33,7 +33,6 @@ public sealed class LedgerMember : IAsyncDisposable
     {
         _settings = settings;
         _host = new PeerHost(settings, GreetingOf(settings), settings.Reaches, loggers);
-        _host.Others.LedgerStep = StepAgreement.AnnouncementOf(settings);
         var judge = new BlockJudge(settings.Terms);
         var memory = new FolderMemory(ledger, settings.Folder, start);
         var parties = settings.Peers.Members.Select(peer => peer.Id).OrderBy(id => id.Value);
@@ -126,9 +125,9 @@ public sealed class LedgerMember : IAsyncDisposable
     }
 
     /// <summary>The peer handshake. The terms and the stop criterion must match.</summary>
-    internal static Greeting GreetingOf(LedgerMemberSettings settings)
+    private static Greeting GreetingOf(LedgerMemberSettings settings)
     {
-        var terms = settings.EarlierTerms ?? settings.Terms;
+        var terms = settings.Terms;
         return new()
         {
             Run = Google.Protobuf.ByteString.CopyFrom(terms.Hash.ToArray().AsSpan(0, 16)),

@@ -11,9 +11,6 @@ public sealed record LedgerMemberSettings : PeerPlace
     /// <summary>The terms that all parties share. Their party list is <see cref="HoldersOf"/> the peers.</summary>
     public required LedgerTerms Terms { get; init; }
 
-    /// <summary>The terms that an earlier release derives from the same job, if they differ (<see cref="StepAgreement"/>).</summary>
-    internal LedgerTerms? EarlierTerms { get; init; }
-
     /// <summary>This institution's ledger party, with the same identity key.</summary>
     public required Holder Holder { get; init; }
 

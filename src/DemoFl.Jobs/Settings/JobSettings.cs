@@ -17,7 +17,7 @@ internal static class JobSettings
     ];
 
     /// <summary>In the order of the canonical text.</summary>
-    public static readonly IReadOnlyList<JobSetting> All = [.. Groups.SelectMany(g => g.Settings).OrderBy(ReleasedKeys.PositionOf)];
+    public static readonly IReadOnlyList<JobSetting> All = [.. Groups.SelectMany(g => g.Settings).OrderBy(CanonicalText.PositionOf)];
 
     public static readonly IReadOnlyList<JobVariant> Variants = [.. Groups.SelectMany(group => group.Variants).Distinct()];
 

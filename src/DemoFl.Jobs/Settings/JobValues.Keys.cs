@@ -23,9 +23,8 @@ public sealed partial class JobValues
         _texts = new(other._texts, StringComparer.Ordinal);
         _values = new(other._values);
         _given = given ?? other._given;
-        SchemaReader = other.SchemaReader;
-        DrawsByRow = other.DrawsByRow;
-        WriteOut = other.WriteOut;
+        HasStoredExpressions = other.HasStoredExpressions;
+        HasBegun = other.HasBegun;
     }
 
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>
@@ -45,8 +44,6 @@ public sealed partial class JobValues
     internal string Identity =>
         string.Join(' ', JobSettings.All.Where(IsInIdentity).Select(setting => $"{setting.Key}={Texts[setting.Key]}"));
 
-    private Func<string, TableSchema> SchemaReader { get; init; } = TableSchema.Read;
-
     /// <summary>
     /// Keys that have changed but must not when a run resumes. With differential privacy this includes rounds, for which the noise was
     /// calibrated.
@@ -59,12 +56,9 @@ public sealed partial class JobValues
         return changed.Except(Task.KeysInState);
     }
 
-    /// <summary>Reads a schema file for this job. A resumed run reads it as the version that stored the run did.</summary>
+    /// <summary>Reads a schema file for this job.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
-    public TableSchema ReadSchema(string path) => SchemaReader(path);
-
-    /// <inheritdoc cref="TableSchema.ReadStored"/>
-    internal JobValues OfStoredRun() => new(this) { SchemaReader = TableSchema.ReadStored };
+    public TableSchema ReadSchema(string path) => HasBegun ? TableSchema.ReadStored(path) : TableSchema.Read(path);
 
     /// <summary>A key's value. While a job is being checked, an invalid number reads as 0, and any other invalid value as the default.</summary>
     internal T Get<T>(JobSetting<T> setting)
@@ -141,6 +135,6 @@ public sealed partial class JobValues
             return false;
         }
 
-        return ReleasedKeys.IsWritten(setting, Texts[setting.Key]);
+        return CanonicalText.IsWritten(setting, Texts[setting.Key]);
     }
 }

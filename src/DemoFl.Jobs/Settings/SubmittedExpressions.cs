@@ -3,28 +3,20 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Jobs;
 
-/// <summary>Gives a new job's expressions the meaning that they have in R, in a spelling that every release reads alike.</summary>
+/// <summary>Gives a new job's expressions the meaning that they have in R, by writing them out in the spelling that is stored.</summary>
 internal static class SubmittedExpressions
 {
     public static IEnumerable<JobSetting> Settings => JobSettings.All.Where(setting => setting.HasExpressions);
-
-    /// <summary>Whether <see cref="Apply"/> changes or refuses the job.</summary>
-    public static bool AreIn(JobValues values)
-    {
-        try
-        {
-            return Apply(values) != values;
-        }
-        catch (FormatException)
-        {
-            return true;
-        }
-    }
 
     /// <summary>The job with its expressions rewritten; the same object if none changes. Applying it again changes nothing.</summary>
     /// <exception cref="FormatException">An expression is malformed, or becomes too long.</exception>
     public static JobValues Apply(JobValues values)
     {
+        if (values.HasStoredExpressions)
+        {
+            return values;
+        }
+
         foreach (var setting in Settings)
         {
             if (values.TextOf(setting.Key) is not { } text)
@@ -32,7 +24,7 @@ internal static class SubmittedExpressions
                 continue;
             }
 
-            string rewritten = setting == QuestionsKey.Setting ? OfQuestions(values) : values.WriteOut(text);
+            string rewritten = setting == QuestionsKey.Setting ? OfQuestions(values) : RNotation.WriteOut(text);
             if (rewritten != text)
             {
                 values = values.With(setting, rewritten) ?? throw new ExpressionException(text, "it is too long once it is written out");
@@ -47,14 +39,14 @@ internal static class SubmittedExpressions
         var questions = new JsonObject();
         foreach (var (name, keys) in QuestionsKey.In(plan))
         {
-            var rewritten = keys.Select(key => KeyValuePair.Create(key.Key, (JsonNode?)OfQuestion(key.Key, key.Value, plan.WriteOut)));
+            var rewritten = keys.Select(key => KeyValuePair.Create(key.Key, (JsonNode?)OfQuestion(key.Key, key.Value)));
             questions[name] = PlanTask.Naming(name, () => new JsonObject(rewritten));
         }
 
         return questions.ToJsonString();
     }
 
-    private static string OfQuestion(string key, string text, Func<string, string> writeOut)
+    private static string OfQuestion(string key, string text)
     {
         if (Settings.FirstOrDefault(known => known.Key == key) is not { } setting)
         {
@@ -62,7 +54,7 @@ internal static class SubmittedExpressions
         }
 
         string joined = setting.Separator is { } separator && JobFile.ListIn(text) is { } items ? string.Join(separator, items) : text;
-        string rewritten = writeOut(joined);
+        string rewritten = RNotation.WriteOut(joined);
         return rewritten == joined ? text : rewritten;
     }
 }

@@ -51,7 +51,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         return new RunResults(model, answer);
     }
 
-    /// <summary>Every name begins with "result": clients and servers of release 3 reject a job that lists other files.</summary>
+    /// <summary>Every name begins with "result", by which a service and its clients recognise a job's files.</summary>
     internal static IEnumerable<(string Name, string Content)> FilesOf(string task, TaskResult answer, JobGuarantee? guarantee = null)
     {
         var json = answer.ToJson(task);

@@ -49,6 +49,10 @@ internal static class TaskRegistry
         return All.Last(task => task.Name == name && task.Runs(values));
     }
 
+    /// <summary>The task of unparsed settings, which may name only a model.</summary>
+    public static JobTask For(IReadOnlyDictionary<string, string> settings) =>
+        Find(settings.GetValueOrDefault(Key) ?? settings.GetValueOrDefault(ModelKeys.Model.Key)) ?? Default;
+
     /// <summary>The task that has a handler for the declared rounds, or null. A node cannot rely on the name in a job's brief.</summary>
     public static JobTask? Answering(Declaration declared) =>
         All.FirstOrDefault(task => task.Handlers.Any(handler => handler.Subject == declared.Subject));

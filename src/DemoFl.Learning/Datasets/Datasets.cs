@@ -48,7 +48,7 @@ public static class Datasets
     /// <summary>Whether a specification names a table, whose columns a federation may agree on.</summary>
     public static bool IsTable(string spec) => Canonical(spec).Split(':', 2) is ["csv", { Length: > 0 }];
 
-    /// <summary>The specification with <c>csv:</c> before a plain path. Every release reads this form, and stored jobs use it.</summary>
+    /// <summary>The specification with <c>csv:</c> before a plain path. Stored jobs use this form.</summary>
     public static string Canonical(string spec)
     {
         // One letter before a colon is a Windows drive.

@@ -23,24 +23,26 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
 
     public static StrategyMemory Read(TrainingState state)
     {
-        var recorded = Read(state.Beside);
+        var weights = WeightsIn(state.Beside);
         if (state.Moments is not { } moments)
         {
-            return recorded;
+            return new StrategyMemory(weights, StoredStrategy.MemoryIn(state.Beside, weights.Count));
         }
 
         var stored = MemoryMarshal.AsBytes(moments.Values);
         byte[] own = stored.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(stored)).ToArray();
         GC.KeepAlive(moments);
-        return recorded with { Own = own };
+        return new StrategyMemory(weights, own);
     }
 
-    /// <summary>Reads a commit record, which up to release 8 ended with the strategy's own bytes.</summary>
-    private static StrategyMemory Read(ReadOnlyMemory<byte> bytes)
+    /// <summary>The length of a commit record with this many weights.</summary>
+    public static int LengthOf(int weights) => sizeof(int) + (weights * EntryLength);
+
+    private static ImmutableDictionary<NodeId, double> WeightsIn(ReadOnlyMemory<byte> bytes)
     {
         if (bytes.IsEmpty)
         {
-            return new StrategyMemory(ImmutableDictionary<NodeId, double>.Empty, default);
+            return ImmutableDictionary<NodeId, double>.Empty;
         }
 
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes.Span);
@@ -53,7 +55,7 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             weights.Add(node, BinaryPrimitives.ReadDoubleLittleEndian(entry[Hash256.Size..]));
         }
 
-        return new StrategyMemory(weights.ToImmutable(), bytes[(sizeof(int) + entries.Length)..]);
+        return weights.ToImmutable();
     }
 
     /// <exception cref="UnusableSumException">The state is too large, or a weight is negative or not finite.</exception>
@@ -80,7 +82,7 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
     /// <summary>The weights, for the commit record.</summary>
     public byte[] ToBytes()
     {
-        byte[] bytes = new byte[sizeof(int) + (Weights.Count * EntryLength)];
+        byte[] bytes = new byte[LengthOf(Weights.Count)];
         BinaryPrimitives.WriteInt32LittleEndian(bytes, Weights.Count);
         var rest = bytes.AsSpan(sizeof(int));
         foreach (var (node, weight) in Weights.OrderBy(w => w.Key.Value))
@@ -114,7 +116,7 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             ? new NextStep.Ask(
                 question with
                 {
-                    Weights = Read(current.Beside).Weights,
+                    Weights = WeightsIn(current.Beside),
                     IfSkipped = question.IfSkipped is { } skipped ? Weigh(skipped, state) : null,
                 }
             )

@@ -1,3 +1,4 @@
+using System.Text;
 using DemoFl.Learning;
 
 namespace DemoFl.Trees;
@@ -43,17 +44,33 @@ public static class TreesFile
     }
 
     /// <summary>Reads a model from a file's content.</summary>
-    internal static BoostedTrees Read(byte[] file) =>
-        IsJoint(file) ? JointTreeRun.ModelOf(new SubjectState(file)) : GrownIn(file) ?? XgboostReader.Read(file);
+    internal static BoostedTrees Read(byte[] file)
+    {
+        if (!IsRun(file))
+        {
+            return XgboostReader.Read(file);
+        }
+
+        if (IsSealed(file))
+        {
+            throw new InvalidDataException("The trees are encrypted, because the job has model-for parties. Use a party's model.json.");
+        }
+
+        return GrownIn(file) ?? throw new InvalidDataException("No tree has grown yet.");
+    }
 
     /// <summary>Whether a file is the checkpoint of a run whose model only the parties can decrypt.</summary>
-    internal static bool IsSealed(string path) =>
-        BeginningOf(path).AsSpan().StartsWith(System.Text.Encoding.ASCII.GetBytes(JointProgress.SealedName));
+    internal static bool IsSealed(string path) => IsSealed(BeginningOf(path));
 
     /// <summary>The model in a run's state; null if there is none yet, it is sealed, or the state is not of a tree run.</summary>
     /// <exception cref="InvalidDataException">The state is malformed.</exception>
     internal static BoostedTrees? GrownIn(ReadOnlyMemory<byte> state)
     {
+        if (EarlierTrees.AreIn(state))
+        {
+            return EarlierTrees.ModelIn(state);
+        }
+
         if (IsJoint(state.Span))
         {
             return VerifiedTreeRun.TreesOf(new SubjectState(state)).Model;
@@ -72,6 +89,10 @@ public static class TreesFile
         return null;
     }
 
+    internal static bool IsExact(ReadOnlySpan<byte> file) => file.StartsWith(Encoding.ASCII.GetBytes(TreeLogWriter.Name));
+
+    internal static bool IsJoint(ReadOnlySpan<byte> file) => file.StartsWith(Encoding.ASCII.GetBytes(JointProgress.Name));
+
     private static byte[] BeginningOf(string path)
     {
         try
@@ -86,8 +107,7 @@ public static class TreesFile
         }
     }
 
-    private static bool IsRun(ReadOnlySpan<byte> file) =>
-        IsJoint(file) || file.StartsWith(PrivateProgress.Name) || file.StartsWith(System.Text.Encoding.ASCII.GetBytes(TreeLogWriter.Name));
+    private static bool IsRun(ReadOnlySpan<byte> file) => IsExact(file) || IsJoint(file) || file.StartsWith(PrivateProgress.Name);
 
-    private static bool IsJoint(ReadOnlySpan<byte> file) => file.StartsWith(System.Text.Encoding.ASCII.GetBytes(JointProgress.Name));
+    private static bool IsSealed(ReadOnlySpan<byte> file) => file.StartsWith(Encoding.ASCII.GetBytes(JointProgress.SealedName));
 }

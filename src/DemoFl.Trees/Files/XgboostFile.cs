@@ -16,9 +16,6 @@ public static class XgboostFile
     /// <summary>The attribute that holds <see cref="TreeInputs.Origins"/>, separated by commas; absent if all are zero.</summary>
     internal const string OriginsAttribute = "demofl_origins";
 
-    /// <summary>Precedes the task of a model with origins, so that release 3, which would ignore them, cannot read it.</summary>
-    internal const string OriginsGuard = "needs DemoFl release 4 or later: ";
-
     /// <summary>XGBoost's parent index for a root node.</summary>
     private const int NoParent = int.MaxValue;
 
@@ -52,13 +49,12 @@ public static class XgboostFile
         to.BeginObject();
         to.Name("attributes");
         to.BeginObject();
-        bool hasOrigins = model.Inputs.Origins.Any(origin => origin != 0);
-        if (hasOrigins)
+        if (model.Inputs.Origins.Any(origin => origin != 0))
         {
             Text(to, OriginsAttribute, string.Join(',', model.Inputs.Origins.Select(x => x.ToString("R", CultureInfo.InvariantCulture))));
         }
 
-        Text(to, TableAttribute, hasOrigins ? OriginsGuard + model.Task.Text : model.Task.Text);
+        Text(to, TableAttribute, model.Task.Text);
         to.EndObject();
         Texts(to, "feature_names", features.Select(f => NameOf(f.Name)));
         Texts(to, "feature_types", features.Select(f => f.HasLevels ? "c" : "float"));

@@ -21,15 +21,9 @@ internal static class XgboostReader
                 );
             }
 
-            string text = (string)task;
             var model = Member(Member(learner, "gradient_booster"), "model");
             string[] scores = ((string)Member(learner, "learner_model_param")["base_score"]).Trim('[', ']').Split(',');
-            if (text.StartsWith(XgboostFile.OriginsGuard, StringComparison.Ordinal))
-            {
-                text = text[XgboostFile.OriginsGuard.Length..];
-            }
-
-            var tableTask = TableTask.Parse(text);
+            var tableTask = TableTask.Parse(EarlierTrees.TaskTextIn((string)task));
             float[] baseScores = Array.ConvertAll(scores, score => float.Parse(score, NumberStyles.Float, CultureInfo.InvariantCulture));
             var treeObjects = (object[])model["trees"];
             var nodes = Array.ConvertAll(treeObjects, tree => TreeOf((Dictionary<string, object>)tree));

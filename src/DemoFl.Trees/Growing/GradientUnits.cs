@@ -15,6 +15,9 @@ internal sealed class GradientUnits
     /// <summary>Minimum fractional bits for a usable Hessian.</summary>
     private const int FewestBits = 8;
 
+    /// <summary>Maximum fractional bits of a gradient. Offset or heavy-tailed targets need all that the row count leaves.</summary>
+    private const int MostBits = 48;
+
     private readonly int _countBits;
     private readonly double _fromGradient,
         _fromHessian;
@@ -22,15 +25,14 @@ internal sealed class GradientUnits
     /// <param name="objective">The learning objective.</param>
     /// <param name="countBits">Bit length of the total row count.</param>
     /// <param name="target">A power of two that bounds the target's magnitude; 1 for classification.</param>
-    /// <param name="method">An adaptive run uses all bits that the row count leaves, for offset or heavy-tailed targets.</param>
     /// <exception cref="InvalidDataException">There are too many rows for exact sums.</exception>
-    public GradientUnits(Objective objective, int countBits, double target, TableMethod method)
+    public GradientUnits(Objective objective, int countBits, double target)
     {
         double weight = objective.ClassWeights.IsDefaultOrEmpty
             ? 1
             : BitOperations.RoundUpToPowerOf2((uint)Math.Ceiling(objective.ClassWeights.Max()));
         _countBits = countBits;
-        Bits = Math.Min(method.Rules().MaxGradientBits, 60 - _countBits);
+        Bits = Math.Min(MostBits, 60 - _countBits);
         HessianBits = Math.Min(Bits, 60 - (2 * _countBits));
         if (HessianBits < FewestBits)
         {

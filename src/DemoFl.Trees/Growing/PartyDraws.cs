@@ -32,7 +32,7 @@ internal sealed class PartyDraws(OwnerTableSource source, RunId run)
             return New(persons, byRow);
         }
 
-        // A run without an entry began in an earlier release, which drew by row.
+        // Without an entry, nothing shows that the run has drawn by person.
         var begun = log.Find(run);
         if (begun is { ByPerson: true } && persons is not null)
         {

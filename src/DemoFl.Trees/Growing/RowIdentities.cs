@@ -22,11 +22,6 @@ internal static class RowIdentities
         }
 
         workers.DoRows(hashes.Length, (from, to) => Hash(values, targets, from, hashes.AsSpan(from..to)));
-        if (!progress.Method.Rules().DrawsEqualRowsApart)
-        {
-            return hashes;
-        }
-
         var (ranks, copies) = RanksAmongEquals(hashes);
         ulong site = MustHaveEqualRows(progress) ? hashes.Aggregate(0UL, (digest, hash) => digest + hash) : 0;
         for (int row = 0; row < hashes.Length; row++)

@@ -13,6 +13,9 @@ internal sealed class SplitSearch
     /// <summary>Relative slack of the gain bound, far above rounding error.</summary>
     private const double BoundSlack = 1e-9;
 
+    /// <summary>Up to this many categories, splits are one-versus-rest, as in XGBoost.</summary>
+    private const int MaxOneHotCategories = 3;
+
     private readonly TreeProgress _progress;
     private readonly LevelLayout _layout;
     private readonly LeafRules _rules;
@@ -44,10 +47,9 @@ internal sealed class SplitSearch
     public SplitDecision? Best(ReadOnlySpan<long> pairs, double cover)
     {
         var all = Total(pairs);
-        var rules = _progress.Method.Rules();
 
         // Gains scale with the square of the target, which may be tiny, or vary by a millionth of its size.
-        bool isScaled = rules.ScalesMinGain && _progress.Task.Objective.Loss == LossKind.Squared;
+        bool isScaled = _progress.Task.Objective.Loss == LossKind.Squared;
         double least = isScaled ? Math.Min(LeastGain, Math.Pow(LeastGain * _progress.TargetUnit, 2)) : LeastGain;
         var best = new Candidate(-1, 0, default, null, Math.Max(least, _settings.Gamma), []);
         double before = GainOf(all);
@@ -66,7 +68,7 @@ internal sealed class SplitSearch
                 TryThresholds(column, cells[..(2 * bins)], all, missing, before, ref best);
             }
 
-            if (rules.SplitsByPresence && missing.Packed != 0)
+            if (missing.Packed != 0)
             {
                 TryPresence(column, all, missing, before, ref best);
             }
@@ -154,7 +156,7 @@ internal sealed class SplitSearch
             }
         }
 
-        bool isOneHot = categories.Count <= _progress.Method.Rules().MaxOneHotCategories;
+        bool isOneHot = categories.Count <= MaxOneHotCategories;
         if (!isOneHot)
         {
             categories.Sort(ByValueThenLevel);

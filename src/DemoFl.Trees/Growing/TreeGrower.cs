@@ -51,7 +51,7 @@ internal sealed class TreeGrower
             shard.Follow(progress);
             if (layout.QualityLength > 0)
             {
-                Merge(progress.Validation().Measure(shard.HeldOut()), answer.Quality, qualityLock);
+                Merge(new TreeValidation(progress).Measure(shard.HeldOut()), answer.Quality, qualityLock);
             }
 
             for (int i = 0; i < layout.Measured.Length && !cancellation.IsCancellationRequested; i++)

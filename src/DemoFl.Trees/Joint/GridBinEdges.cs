@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Sharing.Replicated;
 
 namespace DemoFl.Trees;
@@ -45,14 +44,13 @@ internal static class GridBinEdges
 
     /// <summary>
     /// Returns the bit length of the row count. Then, per grid, come max-bin - 1 edge keys, of which the last one repeats,
-    /// and as many crowded cells. Release 3 has cells for keys, and no crowded cells.
+    /// and as many crowded cells.
     /// </summary>
     public static async Task<long[]> ConcludeAsync(
         ReplicatedParty leader,
         long[] shares,
         IReadOnlyList<JointGrid> grids,
-        TreeSettings settings,
-        TableMethod method
+        TreeSettings settings
     )
     {
         int bits = await RowBitsAsync(leader, shares[0]);
@@ -105,11 +103,6 @@ internal static class GridBinEdges
             var found = BinsOf(root, sizes);
             bool hasFewBins = found.Count < EnoughBins;
             var edges = Merge(found, bins);
-            if (!method.Rules().RefinesGrids)
-            {
-                return edges.Select(key => key / JointGrid.CellWidth);
-            }
-
             bool isFirstRound = grids[root.Column].Crowded.Length == 0;
             var own = crowded.Where(cell => cell.Column == root.Column);
             var reported = own.Where(cell => isFirstRound || (hasFewBins && IsCoarse(cell)));
@@ -122,7 +115,7 @@ internal static class GridBinEdges
     }
 
     /// <summary>Reveals the bit length of the row count and nothing more about it.</summary>
-    public static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
+    private static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
     {
         var all = await leader.ShareAsync([.. Enumerable.Repeat(rows, MostRowBits)]);
         var powers = leader.Known([.. Enumerable.Range(0, MostRowBits).Select(bit => (Int192)(1L << bit))]);
@@ -131,7 +124,7 @@ internal static class GridBinEdges
     }
 
     /// <summary>Per grid, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
-    public static long[][] PrefixSums(long[] shares, IEnumerable<int> lengths)
+    private static long[][] PrefixSums(long[] shares, IEnumerable<int> lengths)
     {
         long[][] below = lengths.Select(length => new long[length + 1]).ToArray();
         int at = 1;

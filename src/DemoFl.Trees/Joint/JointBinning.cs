@@ -4,7 +4,7 @@ using DemoFl.Learning;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// The public state of adaptive coopetitive binning. The first round counts every numeric feature. If it finds crowded cells, a second
+/// The public state of coopetitive binning. The first round counts every numeric feature. If it finds crowded cells, a second
 /// round subdivides them and replaces the edges of those features. Immutable.
 /// </summary>
 /// <param name="Grids">The grids of the next round; empty once the edges are final.</param>
@@ -45,8 +45,13 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
         }
     }
 
-    /// <summary>Upper bound on the refinement round's length.</summary>
-    public static long LongestAnswer(TableTask task) => 1 + (2L * JointGrid.Cells * Math.Min(MostRefined, Begin(task).Grids.Length));
+    /// <summary>Upper bound on the length of either round.</summary>
+    public static long LongestAnswer(TableTask task)
+    {
+        int numeric = Begin(task).Grids.Length;
+        long grids = Math.Max(numeric, 2L * Math.Min(MostRefined, numeric));
+        return 1 + (JointGrid.Cells * grids);
+    }
 
     public long[] Answer(PartyTable table)
     {

@@ -11,23 +11,20 @@ internal sealed class JointCandidates
 {
     private readonly (int Offset, int Parts, bool HasLevels)[] _columns;
     private readonly int _width;
-    private readonly bool _splitsByPresence;
     private readonly Dictionary<JointSplit, int> _numbers;
 
     /// <param name="columns">
     /// Per feature: histogram offset, bin count including the final missing bin, and whether it is categorical.
     /// </param>
-    /// <param name="splitsByPresence">Whether all categories of a feature together are a candidate.</param>
-    public JointCandidates(IReadOnlyList<(int Offset, int Parts, bool HasLevels)> columns, bool splitsByPresence = false)
+    public JointCandidates(IReadOnlyList<(int Offset, int Parts, bool HasLevels)> columns)
     {
         _columns = [.. columns];
         _width = columns.Sum(c => c.Parts);
-        _splitsByPresence = splitsByPresence;
         List<JointSplit> splits = [];
         foreach (var (index, column) in _columns.Index())
         {
             int first = column.HasLevels ? 0 : 1;
-            int end = column.HasLevels && splitsByPresence ? column.Parts : column.Parts - 1;
+            int end = column.HasLevels ? column.Parts : column.Parts - 1;
             for (int bin = first; bin < end; bin++)
             {
                 splits.Add(new JointSplit(index, bin, IsMissingLeft: false));
@@ -85,7 +82,7 @@ internal sealed class JointCandidates
                     at++;
                 }
 
-                if (hasLevels && _splitsByPresence)
+                if (hasLevels)
                 {
                     lefts[at + 1] = missing;
                     at += 2;

@@ -11,7 +11,7 @@ namespace DemoFl.Trees;
 internal static class JointLevel
 {
     /// <summary>Revealed integers per node.</summary>
-    private const int Width = 3;
+    public const int Width = 3;
 
     /// <summary>Resolution of leaf weights: 2^-14.</summary>
     public const double Unit = 1.0 / (1 << 14);
@@ -42,8 +42,7 @@ internal static class JointLevel
     }
 
     /// <summary>Runs one leader's side of the computation and returns the revealed decisions.</summary>
-    /// <remarks><paramref name="hidesRare"/> keeps rare categories out of splits, and gives a leaf of too few rows no weight.</remarks>
-    public static async Task<long[]> ConcludeAsync(JointProgress progress, ReplicatedParty leader, long[] shares, bool hidesRare = true)
+    public static async Task<long[]> ConcludeAsync(JointProgress progress, ReplicatedParty leader, long[] shares)
     {
         var (layout, candidates, units) = progress.Level();
         var settings = JointScale.Of(progress.Trees!).Apply(progress.Settings);
@@ -55,7 +54,7 @@ internal static class JointLevel
         var hessians = wide.At(all.AsSpan(cells, cells));
         var rows = narrow.At(all.AsSpan(2 * cells));
         var sums = new JointSums(gradients, hessians, rows);
-        var splits = await new JointSearch(leader, candidates, units, settings) { HidesRareCategories = hidesRare }.BestAsync(sums);
+        var splits = await new JointSearch(leader, candidates, units, settings).BestAsync(sums);
 
         // Compute weights for the nodes that become leaves.
         var totals = sums.Each(candidates.Totals);
@@ -81,7 +80,7 @@ internal static class JointLevel
             decisions[Width * node] = splits[node] is { } split ? candidates.NumberOf(split) + 1 : 0;
         }
 
-        if (leaves.Count > 0 && hidesRare)
+        if (leaves.Count > 0)
         {
             // A leaf with too few rows keeps the weight 0. No split has checked a root, and rows may have changed since the last level.
             var spare = leader.Plus(Joined(leaves.Select(l => l.Sums.Rows)), -(long)settings.MinRows);

@@ -28,9 +28,6 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
 
     private readonly long _lambda = units.OfHessian(settings.Lambda);
 
-    /// <summary>Whether a category needs MinRows rows of its own. Otherwise a split can name a rare one with missing values.</summary>
-    public bool HidesRareCategories { get; init; }
-
     private int ValidityBit => units.TagBits - 1;
 
     /// <summary>The best split of each node; null if none is valid and has enough gain.</summary>
@@ -101,7 +98,9 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
         var spareLeftWeight = party.Plus(lefts.Hessians, -weight);
         var spareRightWeight = party.Plus(rest.Hessians, -weight);
         var spareLeftRows = party.Plus(lefts.Rows, -count);
-        var rightRows = HidesRareCategories ? candidates.WithoutMissingCategories(rest.Rows) : rest.Rows;
+
+        // A category needs MinRows rows of its own. Otherwise a split could name a rare one together with missing values.
+        var rightRows = candidates.WithoutMissingCategories(rest.Rows);
         var spareRightRows = party.Plus(rightRows, -count);
         var below = await Signs.OfAsync(
             party,

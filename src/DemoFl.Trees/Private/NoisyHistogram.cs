@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Trees;
 
 /// <summary>
@@ -31,7 +29,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
     private static readonly int[] Spans = [1, 2, 4];
 
     /// <summary>The share of each cell. If no count is significant, the distribution is uniform.</summary>
-    private double[] Shares { get; init; } = [.. Enumerable.Repeat(1.0 / Cells, Cells)];
+    public double[] Shares { get; init; } = [.. Enumerable.Repeat(1.0 / Cells, Cells)];
 
     private double[] Counts { get; init; } = new double[Cells];
 
@@ -110,19 +108,18 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
     /// <summary>Adds a round's counts.</summary>
     /// <param name="counts">The noisy counts.</param>
     /// <param name="deviation">The standard deviation of their noise.</param>
-    /// <param name="method">The run's method.</param>
     /// <param name="isLast">Whether no further round counts this column.</param>
-    public NoisyHistogram With(long[] counts, double deviation, TableMethod method, bool isLast)
+    public NoisyHistogram With(long[] counts, double deviation, bool isLast)
     {
         if (Inner is not null)
         {
-            return this with { Inner = Inner.With(counts, deviation, method, isLast) };
+            return this with { Inner = Inner.With(counts, deviation, isLast) };
         }
 
         double[] sums = Counts.Select((count, cell) => count + counts[cell]).ToArray();
         double noise = deviation * Math.Sqrt(Rounds + 1);
         double[] kept = Array.ConvertAll(sums, count => Math.Max(0, count - (Significance * noise)));
-        kept = method.Rules().KeepsThinRows ? WithThinRows(kept, sums, noise) : kept;
+        kept = WithThinRows(kept, sums, noise);
         double all = kept.Sum();
         var crowded = FindCrowded(kept, all);
         bool isClear = sums.Skip(crowded.First).Take(crowded.Count).Sum() >= CrowdedDeviations * noise;
@@ -133,7 +130,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             Shares = Array.ConvertAll(kept, count => all > 0 ? count / all : 1.0 / Cells),
             Crowded = crowded,
             Inner =
-                method.Rules().RefinesGrids && !isLast && isClear && IsDivisible
+                !isLast && isClear && IsDivisible
                     ? new(Minimum + (crowded.First * Width), Width * crowded.Count / Cells, IsInteger) { IsInner = true }
                     : null,
         };

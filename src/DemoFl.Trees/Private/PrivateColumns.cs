@@ -10,6 +10,9 @@ internal sealed class PrivateColumns
     /// <summary>Stands for the target among feature indices.</summary>
     public const int Target = -1;
 
+    /// <summary>Counts per column in a histogram round. The last one is of missing values.</summary>
+    public const int Cells = NoisyHistogram.Cells + 1;
+
     /// <summary>Keeps thresholds, leaf weights and gains finite in float32.</summary>
     private const double Largest = 1e15;
 
@@ -44,16 +47,13 @@ internal sealed class PrivateColumns
     public ImmutableArray<KeyValuePair<int, NoisyHistogram>> Histograms =>
         [.. _numeric.Select(column => KeyValuePair.Create(column.Feature, EmptyHistogram(column.Field)))];
 
-    /// <summary>Counts per column in a histogram round. An adaptive run adds one for missing values.</summary>
-    public static int CellsOf(TableMethod method) => NoisyHistogram.Cells + (method.Rules().CountsMissingValues ? 1 : 0);
-
     /// <summary>Number of counts in a histogram round.</summary>
-    public int LengthOf(TableMethod method) => _numeric.Length * CellsOf(method);
+    public int Length => _numeric.Length * Cells;
 
     /// <summary>A party's counts. Replacing a row changes at most two cells per column, so each counts sensitivity / sqrt(2 k).</summary>
-    public long[] Answer(PartyTable table, IReadOnlyDictionary<int, NoisyHistogram> histograms, TableMethod method)
+    public long[] Answer(PartyTable table, IReadOnlyDictionary<int, NoisyHistogram> histograms)
     {
-        var answer = new long[LengthOf(method)];
+        var answer = new long[Length];
         long unit = (long)(GaussianRounds.Sensitivity / Math.Sqrt(2.0 * _numeric.Length));
         foreach (var (index, (feature, _)) in _numeric.Index())
         {
@@ -61,10 +61,10 @@ internal sealed class PrivateColumns
             for (int row = 0; row < table.Targets.Length; row++)
             {
                 double value = feature == Target ? table.Targets[row] : table.Values[row, feature];
-                value += feature != Target && method.Rules().KeepsPrecision ? table.Values.ResidualOf(row, feature) : 0;
-                if ((double.IsNaN(value) ? NoisyHistogram.Cells : histogram.CellOf(value)) is { } cell && cell < CellsOf(method))
+                value += feature == Target ? 0 : table.Values.ResidualOf(row, feature);
+                if ((double.IsNaN(value) ? NoisyHistogram.Cells : histogram.CellOf(value)) is { } cell)
                 {
-                    answer[(index * CellsOf(method)) + cell] += unit;
+                    answer[(index * Cells) + cell] += unit;
                 }
             }
         }

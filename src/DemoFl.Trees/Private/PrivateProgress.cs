@@ -18,11 +18,8 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     /// <summary>Magic prefix of the log.</summary>
     public static ReadOnlySpan<byte> Name => "{\"dpTrees\":1,"u8;
 
-    /// <summary>The length of a blank round that begins an adaptive run.</summary>
-    public const int AdaptiveBlank = 2;
-
-    /// <summary>The run's method, which the blank round fixes.</summary>
-    public TableMethod Method { get; private init; }
+    /// <summary>The vector length of the blank round.</summary>
+    public const int BlankLength = 2;
 
     public PrivateColumns Columns { get; } = new(Task);
 
@@ -42,10 +39,10 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
         {
             if (IsBlank)
             {
-                return AdaptiveBlank;
+                return BlankLength;
             }
 
-            return IsGrowing ? (2 * Outputs) << Settings.Depth : Columns.LengthOf(Method);
+            return IsGrowing ? (2 * Outputs) << Settings.Depth : Columns.Length;
         }
     }
 
@@ -56,13 +53,13 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     public BoostedTrees Model => new BoostedTrees(Task, Base, [.. Grown.SelectMany(round => round.Trees)]).WithOrigins(Origins);
 
     /// <summary>The distribution of each numeric column, by feature index; empty before the blank round.</summary>
-    public ImmutableSortedDictionary<int, NoisyHistogram> Histograms { get; private init; } =
-        ImmutableSortedDictionary<int, NoisyHistogram>.Empty;
+    public ImmutableSortedDictionary<int, NoisyHistogram> Histograms { get; init; } = ImmutableSortedDictionary<int, NoisyHistogram>.Empty;
 
-    /// <summary>Per feature, the value that is subtracted before rounding to float32.</summary>
-    public ImmutableArray<double> Origins => [.. Columns.Inputs.Features.Select((_, feature) => OriginOf(feature))];
+    /// <summary>Per feature, the value that is subtracted before rounding to float32; empty before the blank round.</summary>
+    public ImmutableArray<double> Origins { get; init; } = [];
 
-    private int Entries { get; init; }
+    /// <summary>The number of committed rounds.</summary>
+    public int Entries { get; init; }
 
     /// <summary>The sum of all rounds' noisy counts of missing values, by feature index.</summary>
     private ImmutableDictionary<int, double> Missing { get; init; } = ImmutableDictionary<int, double>.Empty;
@@ -100,39 +97,37 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     public bool HasMissing(int feature) =>
         Missing.GetValueOrDefault(feature) > NoisyHistogram.Significance * Deviation * Math.Sqrt(HistogramRounds);
 
-    /// <summary>Whether the next round may have this vector length.</summary>
-    public bool Accepts(int length) => length == Length || (IsBlank && length == 1);
-
     /// <summary>Applies newly appended lines.</summary>
     /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
     public PrivateProgress And(ReadOnlyMemory<byte> lines) =>
         JsonLog.Apply(this, lines, (before, line) => before.With(JsonLog.Integers(line["sum"]!)));
 
-    private double OriginOf(int feature) =>
-        Method.Rules().KeepsPrecision && Histograms.TryGetValue(feature, out var histogram) ? histogram.Origin : 0;
+    private PrivateProgress WithHistograms(ImmutableSortedDictionary<int, NoisyHistogram> histograms)
+    {
+        var origins = Columns.Inputs.Features.Select((_, feature) => histograms.GetValueOrDefault(feature)?.Origin ?? 0);
+        return this with { Histograms = histograms, Origins = [.. origins] };
+    }
 
     private PrivateProgress With(long[] sum)
     {
-        ArgumentOutOfRangeException.ThrowIfEqual(Accepts(sum.Length), false);
+        ArgumentOutOfRangeException.ThrowIfNotEqual(sum.Length, Length);
         var next = this with { Entries = Entries + 1 };
         if (IsBlank)
         {
-            var method = TreeMethods.OfBlankRound(sum.Length);
-            return next with { Method = method, Histograms = Columns.Histograms.ToImmutableSortedDictionary() };
+            return next.WithHistograms(Columns.Histograms.ToImmutableSortedDictionary());
         }
 
         if (!IsGrowing)
         {
-            foreach (var ((feature, _), counts) in Columns.Histograms.Zip(sum.Chunk(PrivateColumns.CellsOf(Method))))
+            var histograms = Histograms.ToBuilder();
+            var missing = Missing.ToBuilder();
+            foreach (var ((feature, _), counts) in Columns.Histograms.Zip(sum.Chunk(PrivateColumns.Cells)))
             {
-                next = next with
-                {
-                    Histograms = next.Histograms.SetItem(feature, Histograms[feature].With(counts, Deviation, Method, next.IsGrowing)),
-                    Missing = next.Missing.SetItem(feature, Missing.GetValueOrDefault(feature) + counts[NoisyHistogram.Cells..].Sum()),
-                };
+                histograms[feature] = Histograms[feature].With(counts, Deviation, next.IsGrowing);
+                missing[feature] = Missing.GetValueOrDefault(feature) + counts[NoisyHistogram.Cells];
             }
 
-            return next;
+            return next.WithHistograms(histograms.ToImmutable()) with { Missing = missing.ToImmutable() };
         }
 
         var splits = NextSplits();

@@ -48,7 +48,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
 
     private PartyAnswer Answer(RoundOrder order, PrivateProgress progress, CancellationToken cancellation)
     {
-        if (!progress.Accepts(order.Length))
+        if (order.Length != progress.Length)
         {
             throw new NoAnswerException(
                 $"vector length mismatch: expected {progress.Length} values, but the round requests {order.Length}"
@@ -62,7 +62,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
             : new ExactAnswer(
                 progress.IsGrowing
                     ? LeafSums(progress, _table, cancellation)
-                    : progress.Columns.Answer(_table, progress.Histograms, progress.Method)
+                    : progress.Columns.Answer(_table, progress.Histograms)
             );
     }
 

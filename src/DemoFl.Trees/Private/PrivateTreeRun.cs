@@ -31,7 +31,7 @@ internal sealed class PrivateTreeRun : IRoundSubject
     public SubjectState Begin => new(_first.Header());
 
     /// <summary>Upper bound on a round's vector length.</summary>
-    public long LongestAnswer => Math.Max(_first.Columns.LengthOf(TableMethod.Adaptive), (2L * _first.Outputs) << _first.Settings.Depth);
+    public long LongestAnswer => Math.Max(_first.Columns.Length, (2L * _first.Outputs) << _first.Settings.Depth);
 
     /// <summary>The standard deviation of the noise on a leaf's sums, in rows with the largest possible gradient.</summary>
     public double NoiseInRows => 2 * _first.Deviation / GaussianRounds.Sensitivity;
@@ -68,7 +68,7 @@ internal sealed class PrivateTreeRun : IRoundSubject
             TakesAll = progress.IsBlank,
             Until = new Expiry(new Round((ulong)Noise.Rounds), expired),
         };
-        return new NextStep.Ask(question.WithFallback(progress));
+        return new NextStep.Ask(question);
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
@@ -77,8 +77,7 @@ internal sealed class PrivateTreeRun : IRoundSubject
         var after = Read(state).And(line);
         return new SubjectStep(new State([.. state.Content.Span, .. line], after), new RoundTotals(0, 0, 0, 0, 0))
         {
-            Diagnostics =
-                after.Method.Rules().WarnsOfData && after is { IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : [],
+            Diagnostics = after is { IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : [],
         };
     }
 

@@ -20,7 +20,7 @@ internal static class BinningAnswer
         int[][] groups = [.. counted.Chunk(ColumnsPerPass)];
         workers.Do(groups.Length, group => Count(progress, layout, table, groups[group], answer));
         WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
-        if (answer.Length == layout.AdaptiveLength && table.Persons is { } persons)
+        if (progress.Stage == TreeStage.Spread && table.Persons is { } persons)
         {
             answer[^1] = persons.Rows - persons.Count;
         }
@@ -72,10 +72,7 @@ internal static class BinningAnswer
                 double scaled = target / progress.TargetUnit;
                 long one = 1L << progress.Units!.Bits;
                 answer[0] += (long)Math.Round(scaled * one);
-                if (progress.Method.Rules().SumsTargetSquares)
-                {
-                    answer[1] += (long)Math.Round(scaled * scaled * one);
-                }
+                answer[1] += (long)Math.Round(scaled * scaled * one);
             }
             else if (!isNumber && progress.Stage == TreeStage.Cuts)
             {

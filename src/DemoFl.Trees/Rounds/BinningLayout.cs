@@ -1,8 +1,9 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Trees;
 
-/// <summary>Vector layout of the binning rounds: row count, a histogram per numeric feature, then target statistics.</summary>
+/// <summary>
+/// Vector layout of the binning rounds: row count, a histogram per numeric feature, then target statistics. The first round ends with
+/// the number of rows after each person's first.
+/// </summary>
 internal sealed class BinningLayout
 {
     private readonly int[] _columns;
@@ -26,25 +27,25 @@ internal sealed class BinningLayout
         }
 
         Target = Length;
-        int targetPowers = objective.IsRegression ? FloatOrder.Powers : 0;
-        Length += isSpread ? targetPowers : objective.Outputs;
-        Length += !isSpread && objective.IsRegression && progress.Method.Rules().SumsTargetSquares ? 1 : 0;
+        if (isSpread)
+        {
+            int targetPowers = objective.IsRegression ? FloatOrder.Powers : 0;
+            Length += targetPowers + 1;
+        }
+        else
+        {
+            Length += objective.IsRegression ? 2 : objective.Outputs;
+        }
     }
 
     /// <summary>
-    /// Offset of the target statistics: counts per binade in round one. Later rounds have class counts, or the target's sum and, in an
-    /// adaptive run, its sum of squares.
+    /// Offset of the target statistics: counts per binade in round one. Later rounds have class counts, or the target's sum and its sum
+    /// of squares.
     /// </summary>
     public int Target { get; }
 
     /// <summary>Vector length.</summary>
     public int Length { get; }
-
-    /// <summary>
-    /// Length of a first round that begins a run with <see cref="TableMethod.Adaptive"/>. The extra value counts the rows after each
-    /// person's first. A node that knows no persons sends zero.
-    /// </summary>
-    public int AdaptiveLength => Length + 1;
 
     /// <summary>Offset of a feature's histogram.</summary>
     public int this[int column] => _columns[column];

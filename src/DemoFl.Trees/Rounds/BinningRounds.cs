@@ -8,17 +8,15 @@ namespace DemoFl.Trees;
 /// <summary>Coordinator side of the binning rounds.</summary>
 internal static class BinningRounds
 {
+    /// <summary>Keeps the base probability away from 0 and 1, so that its log-odds are finite.</summary>
+    private const double MinBaseShare = 1e-6;
+
     /// <summary>Logs the round's result. Returns no parent histograms, since no node is split yet.</summary>
     /// <exception cref="UnusableSumException">There are too few rows.</exception>
     public static ParentSums[] Take(TreeProgress progress, ImmutableArray<NodeId> parties, long[] sum, TreeLogWriter log)
     {
         if (progress.Stage == TreeStage.Spread)
         {
-            if (sum.Length == new BinningLayout(progress).AdaptiveLength)
-            {
-                log.MarkAdaptive();
-            }
-
             log.Add(Spread(progress, parties, sum));
         }
         else
@@ -33,7 +31,7 @@ internal static class BinningRounds
     private static SpreadRecord Spread(TreeProgress progress, ImmutableArray<NodeId> parties, long[] sum)
     {
         var layout = new BinningLayout(progress);
-        long repeats = sum.Length == layout.AdaptiveLength ? sum[^1] : 0;
+        long repeats = sum[^1];
         if (sum[0] - repeats < 2L * progress.Settings.MinRows)
         {
             string count = repeats == 0 ? $"{sum[0]} rows" : $"{sum[0] - repeats} persons";
@@ -58,12 +56,6 @@ internal static class BinningRounds
         var inputs = new TreeInputs(progress.Task.Schema);
         float start = (float)Base(progress, sum.AsSpan(layout.Target), sum[0]);
         var cells = progress.Grids.Select((grid, i) => grid?.Occupied(sum.AsSpan(layout[i], grid.Length)));
-        if (!progress.Method.Rules().RefinesGrids)
-        {
-            log.AddBinEdges(start, [.. cells.Select(own => TreeMethods.FixedGridEdges(own ?? [], settings.Bins - 1))]);
-            return;
-        }
-
         var features = cells.Select(
             (own, i) => own is null ? null : new QuantileBins(settings.Bins - 1, settings.MinRows, inputs.IsInteger(i)).After(own)
         );
@@ -74,12 +66,11 @@ internal static class BinningRounds
     {
         var objective = progress.Task.Objective;
         double unit = progress.TargetUnit;
-        var rules = progress.Method.Rules();
         if (objective.IsRegression)
         {
             // The mean of counts is at least half the unit over the rows, unless all are zero.
             double mean = target[0] / (double)(1L << progress.Units!.Bits) * unit / rows;
-            double minCount = rules.MinBaseShare * unit / (rules.ScalesMinBaseByRows ? rows : 1);
+            double minCount = MinBaseShare * unit / rows;
             return objective.Loss == LossKind.Poisson ? Math.Max(mean, minCount) : mean;
         }
 
@@ -96,6 +87,6 @@ internal static class BinningRounds
             yes *= objective.ClassWeights[1];
         }
 
-        return Math.Clamp(yes / (yes + no), rules.MinBaseShare, 1 - rules.MinBaseShare);
+        return Math.Clamp(yes / (yes + no), MinBaseShare, 1 - MinBaseShare);
     }
 }

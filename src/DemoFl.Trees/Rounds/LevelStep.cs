@@ -22,7 +22,7 @@ internal sealed class LevelStep(
     {
         if (layout.QualityLength > 0)
         {
-            var quality = progress.Validation().Read(sums.Quality);
+            var quality = new TreeValidation(progress).Read(sums.Quality);
             log.Add(quality);
             if (layout.Measured.IsEmpty || (progress with { Qualities = progress.Qualities.Add(quality) }).IsStuck)
             {

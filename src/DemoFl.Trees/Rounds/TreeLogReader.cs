@@ -36,13 +36,18 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
     public (string Settings, string Task) Begin() =>
         Encoding.ASCII.GetString(_log.ReadBytes(TreeLogWriter.Name.Length)) == TreeLogWriter.Name
             ? (_log.ReadString(), _log.ReadString())
-            : throw new InvalidDataException("This is not the log of a tree run, or it is from a later release.");
+            : throw new InvalidDataException("This is not the log of a tree run, or it needs a newer DemoFl.");
 
     /// <summary>The next record, or null at the end.</summary>
     public TreeLogRecord? Next() => _log.BaseStream.Position == _log.BaseStream.Length ? null : (TreeLogRecord)_log.ReadByte();
 
     public SpreadRecord Spread(ImmutableArray<TreeFeature> features)
     {
+        if (_log.ReadByte() != TreeLogWriter.SpreadFormat)
+        {
+            throw new FormatException("The first binning round has an unknown format.");
+        }
+
         int count = Bounded(_log.ReadInt32(), RoundSpec.MaxParticipants);
         ImmutableArray<NodeId> parties = [.. Enumerable.Range(0, count).Select(_ => Party())];
         int countBits = _log.ReadByte();
@@ -58,9 +63,6 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
 
         return new SpreadRecord(parties, countBits, targetUnit, grids);
     }
-
-    public (float Base, FeatureBins?[] Features) Cuts(int features) =>
-        (_log.ReadSingle(), [.. Enumerable.Range(0, features).Select(_ => new FeatureBins(Edges()))]);
 
     /// <summary>The base score, and a result for each feature that has a grid.</summary>
     public (float Base, FeatureBins?[] Features) Bins(ImmutableArray<ICellGrid?> grids) =>

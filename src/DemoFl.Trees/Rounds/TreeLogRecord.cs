@@ -3,15 +3,13 @@ namespace DemoFl.Trees;
 /// <summary>Record types of a tree run's log.</summary>
 internal enum TreeLogRecord : byte
 {
-    Spread = 1,
-    Cuts = 2,
     Level = 3,
     Quality = 4,
 
-    /// <summary>Marks a run with <see cref="Learning.TableMethod.Adaptive"/>, before <see cref="Spread"/>. It has no content.</summary>
-    Adaptive = 5,
+    /// <summary>The byte <see cref="TreeLogWriter.SpreadFormat"/>, then a <see cref="SpreadRecord"/>.</summary>
+    Spread = 5,
 
-    /// <summary>Replaces <see cref="Cuts"/> in an adaptive run: the base score, and edges or a finer grid per feature.</summary>
+    /// <summary>The base score, and edges or a finer grid per feature.</summary>
     Bins = 6,
 
     /// <summary>The whole <see cref="ScoreRanking"/> after one of its rounds.</summary>

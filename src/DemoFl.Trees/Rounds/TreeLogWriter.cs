@@ -8,6 +8,8 @@ internal sealed class TreeLogWriter : IDisposable
     /// <summary>Magic prefix of the log.</summary>
     public const string Name = "demofl trees 1\n";
 
+    public const byte SpreadFormat = 1;
+
     private readonly MemoryStream _bytes = new();
     private readonly BinaryWriter _log;
 
@@ -24,11 +26,10 @@ internal sealed class TreeLogWriter : IDisposable
         _log.Write(task);
     }
 
-    public void MarkAdaptive() => _log.Write((byte)TreeLogRecord.Adaptive);
-
     public void Add(SpreadRecord spread)
     {
         _log.Write((byte)TreeLogRecord.Spread);
+        _log.Write(SpreadFormat);
         _log.Write(spread.Parties.Length);
         foreach (var party in spread.Parties)
         {
@@ -41,13 +42,6 @@ internal sealed class TreeLogWriter : IDisposable
         {
             _log.Write(bits ?? []);
         }
-    }
-
-    public void AddBinEdges(float start, float[][] edges)
-    {
-        _log.Write((byte)TreeLogRecord.Cuts);
-        _log.Write(start);
-        Array.ForEach(edges, Write);
     }
 
     /// <summary>Writes the base score, and the result for each feature that had a grid in the round.</summary>

@@ -132,8 +132,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         }
 
         var layout = new BinningLayout(progress);
-        bool isAdaptive = progress.Stage == TreeStage.Spread && order.Length == layout.AdaptiveLength;
-        if (order.Length != layout.Length && !isAdaptive)
+        if (order.Length != layout.Length)
         {
             throw new NoAnswerException($"vector length mismatch: expected {layout.Length} values, but the round requests {order.Length}");
         }

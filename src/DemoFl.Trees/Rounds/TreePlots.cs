@@ -42,7 +42,6 @@ internal static class TreePlots
             return $"AUC {NumberText.Of(ranking.Auc)} ± {NumberText.Trimmed(error)} after {ranking.Rounds}, ";
         }
 
-        string name = progress.Task.Objective.IsRegression ? "R2" : "AUC";
-        return double.IsNaN(quality.Score) ? "" : $"{name} {NumberText.Of(quality.Score)} after {quality.Rounds}, ";
+        return double.IsNaN(quality.Score) ? "" : $"R2 {NumberText.Of(quality.Score)} after {quality.Rounds}, ";
     }
 }

@@ -23,9 +23,6 @@ internal sealed record TreeProgress
 
     public ImmutableArray<TreeFeature> Features { get; }
 
-    /// <summary>The run's method. It is known once the first round has been committed.</summary>
-    public TableMethod Method { get; init; }
-
     public TreeStage Stage { get; private init; }
 
     /// <summary>Participants of the first round. Only they may answer later rounds.</summary>
@@ -86,17 +83,9 @@ internal sealed record TreeProgress
     public int BinsOf(int feature) => (Features[feature].HasLevels ? Features[feature].Levels : Cuts[feature].Length + 1) + 1;
 
     /// <summary>Creates a state from given bin edges, skipping the binning rounds.</summary>
-    public static TreeProgress Cut(
-        TableTask task,
-        TreeSettings settings,
-        ImmutableArray<NodeId> parties,
-        GradientUnits units,
-        float[][] edges,
-        float start
-    ) =>
+    public static TreeProgress Cut(TableTask task, TreeSettings settings, GradientUnits units, float[][] edges, float start) =>
         new(task, settings)
         {
-            Parties = parties,
             Units = units,
             Cuts = [.. edges],
             Base = start,
@@ -151,9 +140,7 @@ internal sealed record TreeProgress
         {
             progress = record switch
             {
-                TreeLogRecord.Adaptive => progress with { Method = TableMethod.Adaptive },
                 TreeLogRecord.Spread => progress.After(log.Spread(Features)),
-                TreeLogRecord.Cuts when progress.Stage == TreeStage.Cuts => progress.After(log.Cuts(Features.Length)),
                 TreeLogRecord.Bins when progress.Stage == TreeStage.Cuts => progress.After(log.Bins(progress.Grids)),
                 TreeLogRecord.Level => progress.After(log.Level(progress)),
                 TreeLogRecord.Quality => progress with { Qualities = progress.Qualities.Add(log.Quality()) },
@@ -172,7 +159,7 @@ internal sealed record TreeProgress
             Parties = record.Parties,
             Grids = [.. record.Bits.Select(bits => bits is null ? null : new QuantileGrid(bits))],
             TargetUnit = record.TargetUnit,
-            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit, Method),
+            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit),
             Cuts = [.. Features.Select(_ => Array.Empty<float>())],
             Origins = [.. Features.Select(_ => 0.0)],
         };

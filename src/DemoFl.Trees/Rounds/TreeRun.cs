@@ -61,7 +61,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         long levelRound = histograms;
         if (validates)
         {
-            levelRound += Math.Max(ErrorSums.Words, MeasureTally.LengthFor(task.Objective.Outputs));
+            levelRound += TreeValidation.LengthOf(task.Objective);
         }
 
         return Math.Max(Math.Max(binningRound, rankingRound), levelRound);
@@ -94,7 +94,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             TakesAll = true,
             Without = patience is { } time ? new Abandonment(time, EndWithoutParty(progress)) : null,
         };
-        return new NextStep.Ask(question.WithFallback(progress));
+        return new NextStep.Ask(question);
     }
 
     /// <inheritdoc/>
@@ -171,7 +171,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         var next = Take(state, log => BinningRounds.Take(before, order.Participants, integers, log));
         var step = new SubjectStep(next, NoTotals);
         bool isBinned = before.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
-        if (!isBinned || !next.Progress.Method.Rules().WarnsOfData)
+        if (!isBinned)
         {
             return step;
         }
@@ -213,11 +213,6 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     /// <summary>The vector length of the next round; null if the run is finished.</summary>
     private static int? NextLength(TreeState state, int rounds)
     {
-        if (state.Progress.Stage == TreeStage.Spread)
-        {
-            return new BinningLayout(state.Progress).AdaptiveLength;
-        }
-
         if (state.Progress.Stage != TreeStage.Level)
         {
             return new BinningLayout(state.Progress).Length;

@@ -37,7 +37,7 @@ internal static class TreeWarnings
     /// <param name="isLast">Whether all trees have grown.</param>
     public static Diagnostic[] OfJoint(JointProgress before, JointProgress after, bool isLast)
     {
-        if (!after.Method.Rules().WarnsOfData || after.Trees is not { } trees)
+        if (after.Trees is not { } trees)
         {
             return [];
         }

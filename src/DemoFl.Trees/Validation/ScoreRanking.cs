@@ -34,7 +34,7 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
     /// <summary>The ranking that a run needs if it ends now; null if it needs none, or has it.</summary>
     public static ScoreRanking? Pending(TreeProgress progress)
     {
-        if (progress.Qualities.IsEmpty || !progress.Validation().NeedsRanking)
+        if (progress.Qualities.IsEmpty || progress.Task.Objective.IsRegression)
         {
             return null;
         }

@@ -6,21 +6,16 @@ namespace DemoFl.Trees;
 /// The metrics of each boosting round on held-out rows, summed over all parties. Regression sends <see cref="ErrorSums"/>. Classification
 /// sends the row count, the number of correct predictions, and the sums of the rows' class weights and weighted log losses.
 /// </summary>
-internal class TreeValidation(TreeProgress progress)
+internal sealed class TreeValidation(TreeProgress progress)
 {
     private const int WeightsAt = 2,
         LossAt = WeightsAt + ExactSum.Words;
 
     /// <summary>The number of values in a party's answer.</summary>
-    public virtual int Length => progress.Task.Objective.IsRegression ? ErrorSums.Words : LossAt + ExactSum.Words;
-
-    /// <summary>Whether the final model's AUC comes from a <see cref="ScoreRanking"/>.</summary>
-    public virtual bool NeedsRanking => !progress.Task.Objective.IsRegression;
-
-    protected TreeProgress Progress => progress;
+    public static int LengthOf(Objective objective) => objective.IsRegression ? ErrorSums.Words : LossAt + ExactSum.Words;
 
     /// <summary>One party's sums for the current model.</summary>
-    public virtual long[] Measure(IEnumerable<(float[] Margins, float Target)> rows)
+    public long[] Measure(IEnumerable<(float[] Margins, float Target)> rows)
     {
         var objective = progress.Task.Objective;
         if (objective.IsRegression)
@@ -29,7 +24,7 @@ internal class TreeValidation(TreeProgress progress)
             return new ErrorSums(progress.TargetUnit).Measure([.. predictions]);
         }
 
-        long[] words = new long[Length];
+        long[] words = new long[LengthOf(objective)];
         var weights = default(ExactSum);
         var loss = default(ExactSum);
         foreach (var (margins, target) in rows)
@@ -49,7 +44,7 @@ internal class TreeValidation(TreeProgress progress)
 
     /// <summary>Computes the metrics from the aggregated sums. Without held-out rows they are NaN.</summary>
     /// <exception cref="UnusableSumException">The sums are inconsistent.</exception>
-    public virtual TreeQuality Read(ReadOnlySpan<long> sum)
+    public TreeQuality Read(ReadOnlySpan<long> sum)
     {
         if (progress.Task.Objective.IsRegression)
         {

@@ -16,7 +16,7 @@ internal sealed record SignedResult(int Trees, int Next, long[] Values)
     public const int Overhead = Fields + SignatureWords + ModelKey.Overhead;
 
     public const int SignatureWords = (SignatureBytes + sizeof(long) - 1) / sizeof(long);
-    public const int SignatureBytes = JointTreeRun.Leaders * IPartyNode.SignatureBytes;
+    public const int SignatureBytes = VerifiedTreeRun.Leaders * IPartyNode.SignatureBytes;
 
     private const int Fields = 3;
 

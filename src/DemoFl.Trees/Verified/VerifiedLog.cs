@@ -4,18 +4,19 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// The state of a coopetitive run in format 2: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The
+/// The state of a coopetitive run: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The
 /// rounds are a roll call, the key agreement if the run is sealed, one or two for the bin edges, and the tree levels. Immutable.
 /// </summary>
 /// <param name="Progress">The trees. In a sealed run, the server's copy never advances beyond the header.</param>
 internal sealed record VerifiedLog(JointProgress Progress)
 {
-    /// <summary>The length of a roll call that begins an adaptive run. Its result has one value.</summary>
-    public const int AdaptiveRollCall = SignedResult.Overhead + 1;
+    /// <summary>The only value of a roll call's result. The leaders sign it, and so the way in which later results are read.</summary>
+    public const long Format = 1;
 
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
 
-    public SignedResult Last { get; private init; } = new(0, 0, []);
+    /// <summary>The latest entry. Before the first, it announces the roll call.</summary>
+    public SignedResult Last { get; private init; } = new(Trees: 0, Next: 1, []);
 
     public bool NeedsRollCall => Entries == 0;
 
@@ -36,29 +37,20 @@ internal sealed record VerifiedLog(JointProgress Progress)
     /// <summary>Appends an entry. That of a sealed run advances the trees only with its key.</summary>
     public VerifiedLog With(SignedResult entry, ModelKey? key)
     {
+        if (NeedsRollCall && entry.Values is not [Format])
+        {
+            throw new InvalidDataException("The roll call of the coopetitive trees has an unknown format.");
+        }
+
         long[]? values = null;
         if (entry.Values.Length > 0 && !NeedsRollCall && !NeedsKey)
         {
             values = Progress.IsSealed ? key?.Decrypt(entry.Values) : entry.Values;
         }
 
-        JointProgress progress;
-        if (values is not null)
-        {
-            progress = Progress.With(Parties, values);
-        }
-        else if (NeedsRollCall && entry.Values.Length > 0)
-        {
-            progress = Progress.AsAdaptive();
-        }
-        else
-        {
-            progress = Progress;
-        }
-
         return this with
         {
-            Progress = progress,
+            Progress = values is null ? Progress : Progress.With(values),
             Parties = NeedsRollCall ? entry.Parties : Parties,
             Last = entry,
             Entries = Entries + 1,

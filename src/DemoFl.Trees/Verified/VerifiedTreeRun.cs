@@ -7,44 +7,40 @@ namespace DemoFl.Trees;
 /// <param name="rounds">Number of boosting rounds.</param>
 /// <param name="isSealed">Whether results are encrypted for the parties, so that the server does not get the model.</param>
 /// <param name="patience">Time to wait for an absent party before ending with the trees so far; null waits indefinitely.</param>
-internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patience = null) : IRoundSubject
+internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patience = null) : IRoundSubject
 {
-    public string Name => isSealed ? TreeDeclarations.Sealed : JointTreeRun.Subject;
+    /// <summary>The task's name, which owners list in <c>--allow</c>.</summary>
+    public const string Subject = "joint-trees";
+
+    /// <summary>Number of computing parties. One of them may be semi-honest.</summary>
+    public const int Leaders = 3;
+
+    public string Name => isSealed ? TreeDeclarations.Sealed : Subject;
+
+    /// <summary>The trees as far as the server can read them.</summary>
+    public static JointProgress TreesOf(SubjectState state) => LogOf(state).Progress;
 
     /// <exception cref="InvalidDataException">Coopetitive trees do not support the task.</exception>
     public SubjectState Begin(TableTask task, TreeSettings settings) => new(JointProgress.Begin(task, settings, isSealed));
 
     /// <summary>Upper bound on a round's vector length.</summary>
-    public long LongestAnswer(TableTask task, TreeSettings settings) =>
-        SignedResult.Overhead
-        + Math.Max(
-            Math.Max(JointTreeRun.LongestAnswer(task, settings), JointBinning.LongestAnswer(task)),
-            isSealed ? ModelKey.Words * RoundSpec.MaxParticipants : 0
-        );
+    public long LongestAnswer(TableTask task, TreeSettings settings)
+    {
+        long bins = new TreeInputs(task.Schema).Features.Sum(f => f.HasLevels ? f.Levels + 1L : settings.Bins + 1L);
+        long levelRound = (3 * bins * TreeLoss.OutputsOf(task.Objective)) << (settings.Depth - 1);
+        long keyRound = isSealed ? ModelKey.Words * RoundSpec.MaxParticipants : 0;
+        return SignedResult.Overhead + Math.Max(JointBinning.LongestAnswer(task), Math.Max(levelRound, keyRound));
+    }
 
     /// <summary>Number of protocol rounds if every tree reaches full depth, without the one that refines crowded bins.</summary>
     public int RoundsOf(TreeSettings settings) => checked((isSealed ? 4 : 2) + (rounds * settings.Depth));
 
-    public SubjectReport Show(SubjectState state) => Report(TreesOf(state));
-
-    /// <summary>Applies the leaders' result, if all parties answered and it is well formed.</summary>
-    internal static SubjectStep Step(RoundOrder order, RoundSum sum, Func<SubjectState> next)
-    {
-        TreeRun.RequireAll(order, sum);
-        try
-        {
-            return new SubjectStep(JsonLog.Guard(next), new RoundTotals(0, 0, 0, 0, 0));
-        }
-        catch (InvalidDataException e)
-        {
-            throw new UnusableSumException($"the leaders' result does not match this round ({e.InnerException?.Message ?? e.Message})");
-        }
-    }
+    public TaskProgress? ProgressOf(SubjectState state) => new(LogOf(state).Last.Trees, rounds, "boosting round");
 
     /// <summary>Reports, after each tree, how many values have been revealed about the data.</summary>
-    internal static SubjectReport Report(JointProgress progress)
+    public SubjectReport Show(SubjectState state)
     {
-        if (progress.Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
+        if (TreesOf(state).Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
         {
             return new SubjectReport();
         }
@@ -64,7 +60,7 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
         };
     }
 
-    private NextStep NextSigned(SubjectState state)
+    public NextStep Next(SubjectState state)
     {
         // A sealed run ends with a blank round, in which the parties receive and save the last tree.
         var log = LogOf(state);
@@ -74,7 +70,7 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
             return new NextStep.End(true, $"{log.Last.Trees} boosting rounds");
         }
 
-        int length = log.NeedsRollCall ? VerifiedLog.AdaptiveRollCall : SignedResult.Overhead + (isGrown ? 0 : log.Last.Next);
+        int length = SignedResult.Overhead + (isGrown ? 0 : log.Last.Next);
         var question = new SubjectQuestion(new SubjectTerms(isSealed ? Name : TreeDeclarations.Verified, state.Hash, length))
         {
             Exactly = log.Parties,
@@ -82,13 +78,28 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
             PartiesLead = true,
             Without = patience is { } time ? new Abandonment(time, EndWithout(log.Last.Trees)) : null,
         };
-        return new NextStep.Ask(log.NeedsRollCall ? WithFallbacks(question, log.Progress) : question);
+        return new NextStep.Ask(question);
     }
 
-    private SubjectStep TakeSigned(SubjectState state, RoundOrder order, RoundSum sum)
+    /// <summary>Applies the leaders' result, if all parties answered and it is well formed.</summary>
+    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var log = LogOf(state);
-        var step = Step(order, sum, () =>
+        TreeRun.RequireAll(order, sum);
+        State after;
+        try
+        {
+            after = JsonLog.Guard(Append);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new UnusableSumException($"the leaders' result does not match this round ({e.InnerException?.Message ?? e.Message})");
+        }
+
+        var warnings = TreeWarnings.OfJoint(log.Progress, after.Log.Progress, isLast: after.Log.Last.Trees >= rounds);
+        return new SubjectStep(after, new RoundTotals(0, 0, 0, 0, 0)) { Diagnostics = warnings };
+
+        State Append()
         {
             var entry = SignedResult.FromVector(sum.Integers()) with { Parties = log.NeedsRollCall ? order.Participants : [] };
             if (entry is not { Trees: >= 0, Next: > 0 and <= TreeRun.MostValues })
@@ -97,9 +108,7 @@ internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpa
             }
 
             return new State([.. state.Content.Span, .. entry.ToLine()], log.With(entry, key: null));
-        });
-        var after = LogOf(step.State);
-        return step with { Diagnostics = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };
+        }
     }
 
     private static VerifiedLog LogOf(SubjectState state) => (state as State)?.Log ?? VerifiedLog.Read(state.Content);

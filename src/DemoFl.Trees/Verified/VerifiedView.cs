@@ -40,7 +40,7 @@ internal sealed record VerifiedView(RunId Run, ReadOnlyMemory<byte> Content, Ver
             .Signatures.Chunk(IPartyNode.SignatureBytes)
             .Select(signature => node.SignerOf(head, signature))
             .OfType<NodeId>();
-        if (entry.Signatures.Length != SignedResult.SignatureBytes || signers.Intersect(parties).Count() != JointTreeRun.Leaders)
+        if (entry.Signatures.Length != SignedResult.SignatureBytes || signers.Intersect(parties).Count() != VerifiedTreeRun.Leaders)
         {
             throw new NoAnswerException(
                 "the server's trees are not those that the three leaders signed; restore the run from a backup, or start a new one"

@@ -89,10 +89,9 @@ public sealed partial class DeclaredSectionsTests : FolderTests
 
     /// <summary>Runs a job, because the sections of a tree round depend on its state.</summary>
     [Theory]
-    [InlineData("died", false)]
-    [InlineData("died", true)]
-    [InlineData("days", false)]
-    public async Task Trees_EveryRound_IsDeclared(string target, bool isRelease3)
+    [InlineData("died")]
+    [InlineData("days")]
+    public async Task Trees_EveryRound_IsDeclared(string target)
     {
         var job = JobOf(target, "task=trees", "rounds=2", "max-depth=2", "held-out=0.3");
         var table = Datasets.TableOf($"csv:{Folder.Write("t.csv", SampleJobs.Table)}", DatasetLimits.None);
@@ -100,9 +99,9 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         var state = job.Begin!;
         while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {
-            var terms = (isRelease3 ? question.Release3Terms : null) ?? question.Terms;
+            var terms = question.Terms;
             var order = new SubjectOrder(default, new Round(1), terms, Layout.Masked, [new NodeId(Hash256.Of([1]))], 1, default, default);
-            var sections = SectionsOf(TreeState.Of(state), isRelease3).ToArray();
+            var sections = SectionsOf(TreeState.Of(state)).ToArray();
             AssertDeclared(terms.Subject, terms.Length, sections);
 
             var sum = new RingVector(RingWidth.Bits64, terms.Length);
@@ -218,7 +217,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     private static (int, string)[] Errors =>
         [(ColumnMoments.Words, "target's mean and variance"), (2 * ExactSum.Words, "total loss and error")];
 
-    private static IEnumerable<(int Length, string Words)> SectionsOf(TreeState state, bool isRelease3)
+    private static IEnumerable<(int Length, string Words)> SectionsOf(TreeState state)
     {
         var progress = state.Progress;
         bool isNumber = progress.Task.Objective.IsRegression;
@@ -233,7 +232,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
                 isNumber
                     ? (isFirst ? FloatOrder.Powers : 2, "rough histogram, sum and sum of squares")
                     : (isFirst ? 0 : Outputs, "class counts"),
-                (isFirst && !isRelease3 ? 1 : 0, "number of persons"),
+                (isFirst ? 1 : 0, "number of persons"),
             ];
         }
 
@@ -250,10 +249,6 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         if (!progress.LacksQuality)
         {
             validation = [];
-        }
-        else if (isRelease3)
-        {
-            validation = [(MeasureTally.LengthFor(Outputs), "classes in 1,000 bins")];
         }
         else if (isNumber)
         {

@@ -15,7 +15,8 @@ public sealed class TableModelTests : FolderTests
     {
         var error = Assert.Throws<InvalidDataException>(() => TableModel.Open(Bad.Checkpoint(Folder)));
         ErrorTable.AssertSays(
-            "{file} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict --by-position` matches its columns by position.",
+            "{file} does not say which columns it was trained on: it is not a tabular model, or was saved without them. "
+                + "`demofl model predict --by-position` matches its columns by position.",
             2,
             error.Message
         );

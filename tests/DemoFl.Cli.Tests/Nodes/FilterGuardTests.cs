@@ -209,7 +209,7 @@ public sealed class FilterGuardTests : FolderTests
     {
         var question = (SubjectQuestion)((NextStep.Ask)job.About.Next(job.Begin!)).Question;
         var handlers = TaskRegistry.HandlersFor(TaskRegistry.Consents, new PartyDataset(_ => [], Source, 10, true) { Filter = announced });
-        var terms = question.LegacyTerms ?? question.Terms;
+        var terms = question.Terms;
         return handlers[terms.Subject].AnswerAsync(OrderOf(terms), new Broadcast(job.Begin!.Content), default);
     }
 

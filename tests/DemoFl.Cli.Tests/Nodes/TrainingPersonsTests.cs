@@ -49,14 +49,12 @@ public sealed class TrainingPersonsTests : VisitsTests
         Assert.Equal(HoldOut.Deal(train.Count + test.Count, 0.2, 1).Test, Enumerable.Range(0, test.Count).Select(test.RowOf));
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void ResumedRun_DrawsAsItBegan(bool isOfRelease4)
+    [Fact]
+    public void ResumedRun_HoldsOutPersons()
     {
         using var warnings = new OwnerWarnings(Table);
         Write(Enumerable.Range(0, 100));
-        var begun = StoredJob.Make(Folder["run"], isOfRelease4 ? ValuesOf().WithDrawsByRow() : ValuesOf(), JobFactory.Make);
+        var begun = StoredJob.Make(Folder["run"], ValuesOf(), JobFactory.Make);
         RunFolder.Create(Folder["run"], begun, ModelSnapshot.StartOf(begun), clip: 1).Dispose();
         Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]);
         string checkpoint = Folder["run", RunFiles.Checkpoints, CheckpointSeries.NameOf(1)];
@@ -65,8 +63,8 @@ public sealed class TrainingPersonsTests : VisitsTests
         var resumed = StoredJob.Make(Folder["run"], ValuesOf(), JobFactory.Make);
 
         Assert.Equal(JobOf().Text, begun.Text);
-        Assert.Equal(isOfRelease4, PatientsIn(Load(resumed).Test).Length > 20);
-        Assert.Equal(isOfRelease4, warnings.Has("holds out rows and not persons"));
+        Assert.Equal(20, PatientsIn(Load(resumed).Test).Length);
+        Assert.False(warnings.Has("holds out rows and not persons"));
     }
 
     [Theory]

@@ -23,25 +23,37 @@ public sealed class StoredDurationTests : FolderTests
         Assert.Equal(Protocol.Hash256.Of(System.Text.Encoding.UTF8.GetBytes(Release3Task)), task.Hash);
     }
 
+    [Fact]
+    public void ResumedRun_ConvertsDurations()
+    {
+        var resumed = Resume(stored: null);
+
+        Assert.Equal(1.5, DayAndAHalfIn(TableTask.Parse(resumed.Table!.Text)));
+    }
+
     [Theory]
-    [InlineData(true, 129_600)]
-    [InlineData(false, 1.5)]
-    public void ResumedRun_ReadsDurationsAsItBegan(bool isOfRelease3, double expected)
+    [InlineData(Release3Task)]
+    [InlineData($$"""{"schema":{{Schema}},"loss":"Squared","agreed":true,"durations":"unit"}""")]
+    public void ResumedRun_ThatReadSecondsOrHeldOutRows_IsRefused(string stored)
+    {
+        var refusal = Assert.Throws<InvalidDataException>(() => Resume(stored));
+
+        Assert.Contains("Start it again with job retry", refusal.Message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Resumes a run whose checkpoint has this task; the job's own for null.</summary>
+    private Relay.Job Resume(string? stored)
     {
         var values = JobFile.Read(null, ["model=linear", $"schema={Folder.Write("schema.json", Schema)}"]);
         var begun = StoredJob.Make(Folder["run"], values, JobFactory.Make);
-        begun = isOfRelease3 ? begun with { Table = TableTask.Parse(Release3Task) } : begun;
+        begun = stored is null ? begun : begun with { Table = TableTask.Parse(stored) };
         RunFolder.Create(Folder["run"], begun, ModelSnapshot.StartOf(begun), clip: 1).Dispose();
         string checkpoint = Path.Combine(
             Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]).FullName,
             CheckpointSeries.NameOf(1)
         );
         CheckpointFile.Write(checkpoint, begun.Parameters, () => new float[begun.Parameters.Length], begun.Facts);
-
-        var resumed = StoredJob.Make(Folder["run"], values, JobFactory.Make);
-
-        Assert.Equal(begun.Text, resumed.Text);
-        Assert.Equal(expected, DayAndAHalfIn(TableTask.Parse(resumed.Table!.Text)));
+        return StoredJob.Make(Folder["run"], values, JobFactory.Make);
     }
 
     private double DayAndAHalfIn(TableTask task)

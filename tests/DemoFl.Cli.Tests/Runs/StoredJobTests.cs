@@ -8,35 +8,18 @@ namespace DemoFl.Cli.Tests.Runs;
 
 public sealed class StoredJobTests : FolderTests
 {
-    [Theory]
-    [InlineData("linear", "journal", ",")]
-    [InlineData("linear", "agreement", "@")]
-    [InlineData("trees", "journal", ".")]
-    public void Make_RunStoredWithoutLaterProperties_KeepsItsJob(string model, string journal, string mark)
+    [Fact]
+    public void Resume_RunThatReadItsSchemaDifferently_IsRefused()
     {
-        string stored = TextOf(model, "'unit': 'g'");
-        Assert.NotEqual(stored, TextOf(model, "'unit': 'g', 'decimalChar': ','"));
-        Directory.CreateDirectory(Folder["run"]);
-        var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = stored };
-        Journal.Create(Folder["run", journal], new V1.JournalRecord { RunCreated = created }).Dispose();
+        TextOf("linear", "'unit': 'g'");
+        var values = JobFile.Read(null, ["model=linear", $"schema={Folder["schema.json"]}"]);
+        Begin(Folder["run"], JobFactory.Make(values));
+        TextOf("linear", "'unit': 'g', 'decimalChar': ','");
 
-        Assert.Equal(stored, TextOf(model, $"'unit': 'g', 'decimalChar': '{mark}'"));
-        Assert.NotEqual(stored, TextOf(model, "'unit': 'kg', 'decimalChar': ','"));
-    }
+        var job = StoredJob.Make(Folder["run"], values, JobFactory.Make);
 
-    [Theory]
-    [InlineData(false, false, true)]
-    [InlineData(true, false, false)]
-    [InlineData(false, true, false)]
-    public void Deadlines_OfARunThatBeganWithoutTheCap_StayFixedUnlessItIsNamed(bool beganWithCap, bool namesCap, bool areFixed)
-    {
-        var job = JobFile.Read(null, namesCap ? ["deadline-cap=1h"] : []);
-        Assert.False(FixedDeadlines.Apply(Folder.Path, job));
-        var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = "job" };
-        Journal.Create(Folder["journal"], new V1.JournalRecord { RunCreated = created }).Dispose();
-        Folder.Write("begun-with.yaml", beganWithCap ? "deadline-cap: '6h'\n" : "rounds: '10'\n");
-
-        Assert.Equal(areFixed, FixedDeadlines.Apply(Folder.Path, job));
+        var refusal = Assert.Throws<InvalidDataException>(() => RunFolder.Resume(Folder["run"], job, ModelSnapshot.StartOf(job)));
+        Assert.Contains("belongs to another job", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -81,43 +64,10 @@ public sealed class StoredJobTests : FolderTests
     }
 
     [Fact]
-    public void Bundle_OfAnOrdinaryJob_HasNoKeyThatEarlierReleasesReject() =>
-        Assert.Equal(
-            new Dictionary<string, string>
-            {
-                ["model"] = "trees",
-                ["rounds"] = "5",
-                ["schema"] = "on-the-server.json",
-            },
-            new JobBundle(
-                JobFile.Read(null, ["task=trees", "rounds=5", "schema=on-the-server.json"]),
-                "job"
-            ).Submission.Settings.ToDictionary()
-        );
-
-    [Fact]
     public void Bundle_TableNamedAsSchema_IsNotSent() =>
         Assert.Throws<InvalidDataException>(() =>
             new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job")
         );
-
-    [Fact]
-    public void Read_SettingsForAClusterWithRelease3_LackOnlyUnnamedNewKeysAndHaveFixedDeadlines()
-    {
-        IJobDesk desk = new JobDesk();
-        var settings = new Dictionary<string, string> { ["data"] = "generated:train=60,test=20,size=8", ["model"] = "softmax" };
-        var parsed = desk.Read(settings);
-        var usual = desk.Make(parsed.Settings);
-        var released = desk.Make(parsed.ReleasedSettings);
-
-        Assert.Superset(
-            new HashSet<string> { "deadline-cap", "questions" },
-            parsed.Settings.Keys.Except(parsed.ReleasedSettings.Keys).ToHashSet()
-        );
-        Assert.Equal((usual.Text, TimeSpan.FromHours(6), null), (released.Text, usual.Rules.DeadlineCap, released.Rules.DeadlineCap));
-        settings["deadline-cap"] = "1h";
-        Assert.Contains("deadline-cap", desk.Read(settings).ReleasedSettings.Keys);
-    }
 
     private static void Begin(string folder, Relay.Job job) => RunFolder.Create(folder, job, ModelSnapshot.StartOf(job), clip: 1).Dispose();
 

@@ -5,7 +5,7 @@ using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Cli.Tests.Runs;
 
-/// <summary>Every way of starting a job writes R's notation out, and no way of resuming one does.</summary>
+/// <summary>Every way of starting a job writes R's notation out, and a stored job is read as it was accepted.</summary>
 public sealed class SubmittedExpressionTests : FolderTests
 {
     private const string AsInR = "ifelse(test = died, 1, 0) %in% c(1)";
@@ -37,7 +37,7 @@ public sealed class SubmittedExpressionTests : FolderTests
         var writtenOut = ValuesOf(job, WrittenOut);
         string expected = JobFactory.Make(writtenOut).Text;
 
-        // A server makes the job from the stored settings as they are, like one of an earlier release.
+        // A server makes the job from the stored settings as they are.
         Assert.Equal(expected, StoredJob.Make(Folder["run"], values, JobFactory.Make).Text);
         Assert.Equal(expected, desk.Make(new JobBundle(values, "job").Submission.Settings.ToDictionary()).Text);
         Assert.Equal(desk.Make(desk.Read(writtenOut.Given).Settings).Text, desk.Make(desk.ReadUpload(values.Given).Settings).Text);
@@ -46,23 +46,13 @@ public sealed class SubmittedExpressionTests : FolderTests
 
     [Theory]
     [MemberData(nameof(Jobs))]
-    public void StoredRun_OfAnyReading_ResumesWithIt(string job)
+    public void StoredRun_WithTheSameSettings_Resumes(string job)
     {
         var values = ValuesOf(job, AsInR);
-        JobValues[] readings = [values, .. values.WithEarlierExpressions()];
-        Assert.Equal(3, readings.DistinctBy(reading => JobFactory.Make(reading).Text).Count());
-        foreach (var (index, begun) in readings.Index())
-        {
-            string folder = $"run-{index}";
-            var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = JobFactory.Make(begun).Text };
-            Directory.CreateDirectory(Folder[folder]);
-            Journal.Create(Folder[folder, RunFiles.Journal], new V1.JournalRecord { RunCreated = created }).Dispose();
+        var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = JobFactory.Make(values).Text };
+        Journal.Create(Folder[RunFiles.Journal], new V1.JournalRecord { RunCreated = created }).Dispose();
 
-            var (resumed, _, isReadOtherwise) = StoredJob.Match(Folder[folder], values, JobFactory.Make);
-
-            Assert.Equal(created.Job, resumed.Text);
-            Assert.False(isReadOtherwise);
-        }
+        Assert.Equal(created.Job, StoredJob.Load(Folder.Path, values, JobFactory.Make).Text);
     }
 
     [Fact]

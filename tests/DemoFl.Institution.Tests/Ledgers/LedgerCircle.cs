@@ -39,8 +39,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
     /// <summary>Starts or restarts an institution.</summary>
     /// <param name="member">Its index.</param>
     /// <param name="change">Alters its terms; null for the shared ones.</param>
-    /// <param name="newStep">Whether it prefers a step that shrinks with epsilon, if all peers know it.</param>
-    public async Task StartAsync(int member, Func<LedgerTerms, LedgerTerms>? change = null, bool newStep = false)
+    public async Task StartAsync(int member, Func<LedgerTerms, LedgerTerms>? change = null)
     {
         var peers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"m{i}", Streets.AddressOf(member, i), key.PublicKey))]);
         var holders = LedgerMemberSettings.HoldersOf(peers);
@@ -67,20 +66,6 @@ internal sealed class LedgerCircle : IAsyncDisposable
             LostVotes = block => Seen[member].LostVotes.Add(block),
             Reaches = reached => Seen[member].Reached.Add(reached.Count),
         };
-        if (newStep)
-        {
-            var wanted = settings.Terms with { RateSchedule = LearningRateSchedule.EpsilonSquared };
-            settings = settings with { Terms = wanted, EarlierTerms = settings.Terms };
-            using var patience = new CancellationTokenSource(Timeouts.Hang);
-            var chosen = await StepAgreement.ChooseAsync(
-                settings,
-                (at, _) => Streets.Lead(member, at.Port),
-                _log.Configure,
-                patience.Token
-            );
-            settings = settings with { Terms = chosen ?? throw new TimeoutException("The peers did not agree on a step.") };
-        }
-
         _members[member] = await LedgerMember.StartAsync(settings, Seen[member], _log.Configure);
         Streets.Lead(member, _members[member]!.Address.Port);
     }

@@ -76,25 +76,6 @@ public sealed class LedgerMemberTests
         LedgerTerms Exact(LedgerTerms terms) => terms with { Epsilon = 0, Clip = clip, MinGradients = 3 };
     }
 
-    /// <summary>A member without the new step sends what release 3 does. Afterwards all can restart alone, with the new program.</summary>
-    [Theory]
-    [InlineData(false, "epsilon-squared")]
-    [InlineData(true, "sqrt")]
-    public async Task Members_DecayingEpsilon_TakeTheNewStepOnlyIfAllKnowIt(bool hasEarlierPeer, string schedule)
-    {
-        await using var circle = new LedgerCircle(institutions: 4, blocks: 3);
-        int[] all = [0, 1, 2, 3];
-        await Task.WhenAll(all.Select(i => circle.StartAsync(i, Decaying, newStep: i < 3 || !hasEarlierPeer)));
-        await Task.WhenAll(all.Select(i => circle.Member(i).Completion.WaitAsync(Patience)));
-        Assert.Single(all.Select(i => circle.Member(i).State.Last).Distinct());
-        await Task.WhenAll(all.Select(circle.StopAsync));
-
-        await circle.StartAsync(3, Decaying, newStep: true);
-        Assert.Equal((3, schedule), (circle.Member(3).State.Height, circle.Member(3).State.Terms.RateSchedule.Name));
-
-        static LedgerTerms Decaying(LedgerTerms terms) => terms with { Epsilon = 0, Schedule = new EpsilonSchedule(20, 3, Decays: true) };
-    }
-
     [Fact]
     public async Task Member_WithOtherTermsThanItsFolder_SaysSo()
     {

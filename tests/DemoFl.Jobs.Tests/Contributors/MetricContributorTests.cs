@@ -32,21 +32,6 @@ public sealed class MetricContributorTests
         Assert.All(report.Warnings, text => Assert.Contains("withheld", text, StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void Sum_AnEarlierNodeAloneReports_HasNoneOfItsCounters()
-    {
-        var (rules, spec) = RoundOf(new());
-        var earlier = spec with { Details = spec.Details! with { Contributors = null } };
-
-        var own = SumOf((earlier, Measured)).Lanes!;
-        var sum = SumOf((earlier, Measured), (spec, Silent), (earlier, Silent));
-
-        var written = Enumerable.Range(0, own.Length).Where(lane => own.SignedAt(lane) != 0);
-        Assert.All(written, lane => Assert.NotEqual(own.SignedAt(lane), sum.Lanes!.SignedAt(lane)));
-        var totals = TrainingLanes.Of(spec, new MetricContributors(rules, spec, sum).Sum).Totals();
-        Assert.Equal(TrainingLanes.Of(spec, SumOf((earlier, Silent), (earlier, Silent), (earlier, Silent))).Totals(), totals);
-    }
-
     [Theory]
     [InlineData(0, "metric-withheld", true)]
     [InlineData(3, "evaluation-partial", false)]

@@ -102,32 +102,12 @@ public sealed class TableContributorTests : FolderTests
     }
 
     [Fact]
-    public void Request_ThatAsksForNoise_IsSigned_AndOthersAreThoseOfEarlierNodes()
+    public void Request_ThatAsksForNoise_IsSigned()
     {
         var counted = OrderOf(new() { Shown = new([0]) });
 
         Assert.Equal((counted with { Terms = counted.Terms with { Contributors = null } }).Statement(), counted.Statement());
         Assert.NotEqual(counted.Statement(), OrderOf(new() { Withheld = new([0]) }).Statement());
-    }
-
-    [Fact]
-    public void Sums_OfEarlierNodes_AreCountedByTheirOtherWords()
-    {
-        var task = TableTask.Read(Schema);
-        var order = OrderOf(new());
-        var preparation = new TablePreparation(task);
-        long[] heldOut = [40, 31];
-        long[] sum = Enumerable
-            .Range(0, 3)
-            .Select(site => Datasets.Load($"csv:{TableOf(site, hasB: site == 0)}", task, DatasetLimits.None).Train)
-            .Select(rows => preparation.Measure(rows, default))
-            .Aggregate((one, other) => [.. one.Zip(other, (x, y) => x + y)]);
-
-        HeldOutContributors.Take(order, heldOut, parties: 3, kMin: 3, knownLacking: 1);
-        var warning = new ColumnContributors(preparation, order).Take(sum, parties: 3, kMin: 3);
-
-        Assert.Equal([0, 0], heldOut);
-        Assert.Contains("values of 'b'. Nodes of an earlier release", warning!.Text, StringComparison.Ordinal);
     }
 
     [Theory]

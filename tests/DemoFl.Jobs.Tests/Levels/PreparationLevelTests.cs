@@ -21,17 +21,11 @@ public sealed class PreparationLevelTests : InMemoryFolderTests
         Assert.Equal(451, moments[0].Count);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task AuditedOrOld_APlantedValue_IsNotInTheModel(bool isOld)
+    [Fact]
+    public async Task Audited_APlantedValue_IsNotInTheModel()
     {
         Sites.Rows[1].Add("50,48213,mayor,m,50");
-        Assert.Contains(
-            "ignores 'load'",
-            (await PrepareAsync(Sites, isOld ? null : ProtectionLevel.Audited)).Warnings,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("ignores 'load'", (await PrepareAsync(Sites, ProtectionLevel.Audited)).Warnings, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -99,7 +93,7 @@ public sealed class PreparationLevelTests : InMemoryFolderTests
 
     private static async Task<(ColumnMoments[] Moments, float[] Scales, string Warnings)> PrepareAsync(
         Hospitals sites,
-        ProtectionLevel? level = ProtectionLevel.Strict,
+        ProtectionLevel level = ProtectionLevel.Strict,
         int dropouts = 0
     )
     {

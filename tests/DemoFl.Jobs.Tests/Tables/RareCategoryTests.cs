@@ -42,7 +42,7 @@ public sealed class RareCategoryTests : FolderTests
     {
         var task = TaskOf(Jobs);
 
-        var (layer, diagnostics) = Prepare(task, SitesWith(task, "clerk*20 mayor=1"), question => question.Terms, ProtectionLevel.Audited);
+        var (layer, diagnostics) = Prepare(task, SitesWith(task, "clerk*20 mayor=1"), ProtectionLevel.Audited);
 
         Assert.Empty(diagnostics);
         Assert.Equal([1, 1, 1, 1, 1], layer[5..10]);
@@ -72,7 +72,7 @@ public sealed class RareCategoryTests : FolderTests
         var task = TaskOf(column);
         var sites = SitesWith(task, values);
 
-        var (layer, diagnostics) = Prepare(task, sites, question => question.Terms);
+        var (layer, diagnostics) = Prepare(task, sites);
 
         int width = task.Inputs.All.Length;
         var rows = sites.SelectMany(site => Enumerable.Range(0, site.Count), (site, row) => site.FeaturesOf(row).ToArray());
@@ -99,7 +99,7 @@ public sealed class RareCategoryTests : FolderTests
     {
         var task = TaskOf(Jobs);
 
-        var (layer, _) = Prepare(task, SitesWith(task, values), question => question.Terms, firstMinRows: minRows);
+        var (layer, _) = Prepare(task, SitesWith(task, values), firstMinRows: minRows);
 
         Assert.Equal(keptInputs, string.Concat(layer[5..10].Select(scale => scale == 0 ? 0 : 1)));
     }
@@ -113,7 +113,7 @@ public sealed class RareCategoryTests : FolderTests
         var lines = Enumerable.Range(0, 80).Select(row => row < 40 ? $"{row / 2},no" : $"{100 + (row * personsPerVisit)},yes");
         var sites = Enumerable.Range(0, 3).Select(site => Load(task, site, lines)).ToArray();
 
-        Assert.Equal(scale, Prepare(task, sites, question => question.Terms).Layer[1]);
+        Assert.Equal(scale, Prepare(task, sites).Layer[1]);
     }
 
     [Fact]
@@ -125,20 +125,20 @@ public sealed class RareCategoryTests : FolderTests
         var lines = frequent.Concat(Enumerable.Range(0, 21).Select(row => $"{100 + (row / 3)},{rare[row % 3]}"));
         var sites = Enumerable.Range(0, 3).Select(site => Load(task, site, lines)).ToArray();
 
-        Assert.Equal([0, 1, 0, 0, 0], Prepare(task, sites, question => question.Terms).Layer[5..10]);
+        Assert.Equal([0, 1, 0, 0, 0], Prepare(task, sites).Layer[5..10]);
     }
 
     [Theory]
-    [InlineData(Jobs, "clerk*20 mayor=1", "rare-categories-exposed")]
-    [InlineData(""" "type": "number" """, "0*10 2*10", "")]
-    public void Preparation_WithAnEarlierNode_WarnsIfThereAreCategories(string column, string values, string codes)
+    [InlineData("preparation-strict", "preprocessing needs")]
+    [InlineData("preparation", "needs a protection level")]
+    public void Party_AskedForAPreparationWithoutTheCategories_Refuses(string subject, string reason)
     {
-        var task = TaskOf(column);
-        var sites = SitesWith(task, values);
+        var task = TaskOf(Jobs);
+        var party = new PreparationParty(task, SitesWith(task, "clerk*20 mayor=1")[0]);
 
-        var (layer, diagnostics) = Prepare(task, sites, question => question.Release6Terms!);
+        var order = OrderOf(new SubjectTerms(subject, default, new TablePreparation(task).Length));
 
-        Assert.Equal((codes, 1), (string.Join(' ', diagnostics.Select(found => found.Code)), layer[task.Inputs.All.Length]));
+        Assert.Contains(reason, party.Objection(order), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -188,7 +188,6 @@ public sealed class RareCategoryTests : FolderTests
     private (float[] Layer, IReadOnlyList<Diagnostic> Diagnostics) Prepare(
         TableTask task,
         Dataset[] sites,
-        Func<SubjectQuestion, SubjectTerms> choose,
         ProtectionLevel? level = null,
         int firstMinRows = SmallestCount.Usual
     )
@@ -197,7 +196,7 @@ public sealed class RareCategoryTests : FolderTests
         var run = new TableRun(job.Rules, task, job.Model!) { Level = level };
         byte[] start = MemoryMarshal.AsBytes(job.Start.Span).ToArray();
         var state = new TrainingState(start, 0, default, null, null);
-        var order = OrderOf(choose((SubjectQuestion)((NextStep.Ask)run.Next(state)).Question) with { Contributors = null });
+        var order = OrderOf(((SubjectQuestion)((NextStep.Ask)run.Next(state)).Question).Terms with { Contributors = null });
         var preparation = TablePreparation.For(task, order);
         long[][] answers = Array.ConvertAll(sites, rows => preparation.Measure(rows, default));
         preparation.CountCategories(sites[0], firstMinRows, noise: null, answers[0], default);

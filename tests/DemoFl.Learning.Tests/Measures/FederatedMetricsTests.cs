@@ -34,20 +34,12 @@ public sealed class FederatedMetricsTests
         Assert.Equal((0.6, 0.4), (bars["accuracy"], bars["share of yes, observed"]));
     }
 
-    [Fact]
-    public void Regression_AsInRelease3_HasFiveSums()
-    {
-        var bars = Evaluate("number", [new(new InputShape(1, 1, 1), [1, 2], [1.5f, 2.5f])], length: 5);
-        Assert.Equal(0.5, bars["root mean squared error"]);
-        Assert.Equal(5, FederatedMetrics.For(new Objective(1, LossKind.Squared), 5).Length);
-    }
-
-    private static Dictionary<string, double> Evaluate(string type, Dataset[] owners, int length = 0)
+    private static Dictionary<string, double> Evaluate(string type, Dataset[] owners)
     {
         string schema = $$"""{"fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "{{type}}"}], "target": "y"}""";
         var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)));
         var model = task.Build(Learning.Models.Prepared("linear"));
-        var metrics = FederatedMetrics.For(task.Objective, length);
+        var metrics = new FederatedMetrics(task.Objective);
         float[] parameters = model.Initialise(1);
         parameters[model.FixedLength] = 1;
         long[] sum = owners

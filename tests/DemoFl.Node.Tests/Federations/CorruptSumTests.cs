@@ -54,7 +54,7 @@ public sealed class CorruptSumTests
     [Fact]
     public async Task Run_OneNodeDeclaresNoChecksums_HasNoneForAnybody()
     {
-        var own = new Dictionary<string, IPartySubject> { ["own"] = new Trees.JointTreeParty(() => null!) };
+        var own = new Dictionary<string, IPartySubject> { ["own"] = new Trees.VerifiedTreeParty(() => null!) };
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
         federation.JoinAll(3, (options, i) => i == 0 ? options with { Subjects = own } : options);
 

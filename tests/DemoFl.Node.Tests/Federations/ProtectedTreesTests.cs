@@ -52,10 +52,10 @@ public sealed class ProtectedTreesTests : FolderTests
     }
 
     [Fact]
-    public async Task Coopetitive_HandlerUnderTheReleasedName_SignsAndVerifies()
+    public async Task Coopetitive_RealKeys_SignsAndVerifies()
     {
         await using var federation = await StartAsync(isSealed: false);
-        var nodes = Array.ConvertAll(Owners, name => new PartyNode(Join(federation, name, JointTreeRun.Subject).Options));
+        var nodes = Array.ConvertAll(Owners, name => new PartyNode(Join(federation, name, TreeDeclarations.Verified).Options));
         var run = (await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>()).Spec.Run;
         await federation.CompleteAsync();
 
@@ -114,7 +114,8 @@ public sealed class ProtectedTreesTests : FolderTests
     {
         string path = Folder.Write($"{name}.csv", string.Join('\n', ["age,dose,ward,smokes,sick", .. Patients.Lines(Sick, 100, name[0])]));
         var source = new OwnerTableSource(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields]));
-        IPartySubject handler = subject == TreeDeclarations.Private ? new PrivateTreeParty(() => source) : new JointTreeParty(() => source);
+        bool isPrivate = subject == TreeDeclarations.Private;
+        IPartySubject handler = isPrivate ? new PrivateTreeParty(() => source) : new VerifiedTreeParty(() => source);
         return federation.Join(name, StubTrainer.Steady(), options =>
             options with
             {

@@ -83,17 +83,17 @@ public sealed class DisclosureGateTests : FolderTests
             );
             Assert.NotNull(gate.Objection(OrderOf(declared.Subject)));
         });
-        Assert.NotNull(gate.Objection(OrderOf(JointTreeRun.Subject)));
+        Assert.NotNull(gate.Objection(OrderOf(VerifiedTreeRun.Subject)));
         Assert.NotNull(gate.Objection(OrderOf("of-a-later-release")));
         Assert.Null(gate.Objection(OrderOf(TreeRun.Subject)));
     }
 
     [Theory]
-    [InlineData(JointTreeRun.Subject)]
+    [InlineData(TreeDeclarations.Verified)]
     [InlineData("own")]
     public void Objection_ChecksumOfASecretSum_IsRefused(string subject)
     {
-        var subjects = new Dictionary<string, IPartySubject> { [subject] = new JointTreeParty(() => null!) };
+        var subjects = new Dictionary<string, IPartySubject> { [subject] = new VerifiedTreeParty(() => null!) };
         var gate = DisclosureGate.Of(_options with { Subjects = subjects });
 
         Assert.Null(gate.Objection(OrderOf(subject)));
@@ -104,9 +104,9 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Party_OfSecretSums_NeedsALeaderThatIsAParty()
     {
-        var subjects = new Dictionary<string, IPartySubject> { [JointTreeRun.Subject] = new JointTreeParty(() => null!) };
+        var subjects = new Dictionary<string, IPartySubject> { ["own"] = new VerifiedTreeParty(() => null!) };
         var gate = DisclosureGate.Of(_options with { Subjects = subjects });
-        var order = OrderOf(JointTreeRun.Subject);
+        var order = OrderOf("own");
         Assert.Contains("no leader is a party", gate.AsParty(order, OwnerPolicyTests.Leaders())?.Told, StringComparison.Ordinal);
         Assert.Null(gate.AsParty(order with { Participants = [Some.Node(2)] }, OwnerPolicyTests.Leaders()));
     }

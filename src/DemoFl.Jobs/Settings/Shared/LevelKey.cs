@@ -9,7 +9,7 @@ internal static class LevelKey
 
     public static readonly JobSetting Setting = QueryKey.Choice(
         Key,
-        "the protection level, which every owner must accept; auto: dp with an epsilon, otherwise strict where task and nodes have it",
+        "the protection level, which every owner must accept; auto: dp with an epsilon, otherwise strict where the task has it",
         ["auto", .. ProtectionLevels.Names.Keys]
     );
 

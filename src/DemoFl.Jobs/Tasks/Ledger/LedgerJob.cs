@@ -101,7 +101,7 @@ public static class LedgerJob
             );
         }
 
-        // From version 3, the terms also bind the columns and scales of a table without a schema.
+        // Extended terms also bind the columns and scales of a table without a schema.
         return terms is { IsExtended: true, Table: null } ? terms with { Table = TableTask.Of(examples)?.Hash } : terms;
     }
 

@@ -47,7 +47,7 @@ internal static class ProjectKeys
             : null;
         return terms
             ?? throw new SettingsException(
-                "project is set, and only a service has projects. Submit the job to it with this release. "
+                "project is set, and only a service has projects. Submit the job to it. "
                     + "To rehearse a question, leave project out, and set schema and `level: audited`."
             );
     }

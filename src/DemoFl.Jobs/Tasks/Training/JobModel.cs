@@ -33,7 +33,7 @@ internal sealed record JobModel(Model Model, TrainTest? Data, TableTask? Table)
         if (job.HasSchema)
         {
             var task = TableKeys.TaskOf(job, job.ReadSchema(job.Schema).ForModels());
-            task = job.IsPrivate || job.DrawsByRow ? task : task.DrawingByPerson();
+            task = job.IsPrivate ? task : task.DrawingByPerson();
             return new JobModel(
                 task.Build(SpecOf(job)),
                 Datasets.IsTable(job.Data) ? Datasets.Load(job.Data, task, DatasetLimits.None) : null,

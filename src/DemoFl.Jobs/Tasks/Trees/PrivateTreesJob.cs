@@ -53,7 +53,8 @@ internal static class PrivateTreesJob
         var run = PrivateTreeRun.Calibrate(task, settings, new PrivacyBudget(values.Epsilon, values.Delta), values.Leaders)
             ?? throw PrivateJob.TooMuchNoise(values);
         int longest = TreesTask.Bounded(run.LongestAnswer, settings);
-        var job = JobFactory.Make(values, run, run.Begin, longest, run.Noise.Rounds, TreeKeys.Model, PrivateJob.Attempts);
+        var subject = new StoredTreeRun(run);
+        var job = JobFactory.Make(values, subject, run.Begin, longest, run.Noise.Rounds, TreeKeys.Model, PrivateJob.Attempts);
         return job with { Rules = job.Rules with { Noise = run.Noise } };
     }
 }

@@ -164,9 +164,9 @@ internal static class TreeKeys
             return $"layout is coopetitive, which supports only trees, and model is {v.Model}. Set model to trees, or layout to masked.";
         }
 
-        if (v.Leaders != JointTreeRun.Leaders)
+        if (v.Leaders != VerifiedTreeRun.Leaders)
         {
-            return $"leaders is {v.Leaders}, and {JointTreeRun.Leaders} are required with layout coopetitive. Leave it out.";
+            return $"leaders is {v.Leaders}, and {VerifiedTreeRun.Leaders} are required with layout coopetitive. Leave it out.";
         }
 
         if (v.FirstChanged(HeldOut.Key, Patience.Key, Alpha.Key) is { } key)

@@ -59,7 +59,7 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder, R
         output.WriteLine(
             IRunPlan.Line("layout", $"{(Job.Delivery.HasLeaders ? $"{Job.Delivery.Name}, {Job.Leaders} leaders" : "plain: no privacy")}")
         );
-        if (Made.Subject is PrivateTreeRun run)
+        if (Made.Subject is StoredTreeRun { Run: PrivateTreeRun run })
         {
             string noise = $"the noise on each leaf has a standard deviation of {NumberText.Trimmed(run.NoiseInRows, 3)} rows";
             output.WriteLine(IRunPlan.Line("privacy", $"epsilon {Job.Epsilon}, delta {Job.Delta}; {noise}"));

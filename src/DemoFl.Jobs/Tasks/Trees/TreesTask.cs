@@ -26,8 +26,7 @@ internal sealed class TreesTask : JobTask
         [
             new(Name, TreeRun.Subject, dataset => new TreeParty(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook)),
             new(Name, TreeDeclarations.Private, dataset => new PrivateTreeParty(dataset.FilteredSource)),
-            new(JointTreeRun.Subject, JointTreeRun.Subject, Joint),
-            new(JointTreeRun.Subject, TreeDeclarations.Verified, Joint),
+            new(VerifiedTreeRun.Subject, TreeDeclarations.Verified, Joint),
             new(TreeDeclarations.Sealed, TreeDeclarations.Sealed, Joint),
         ];
 
@@ -48,7 +47,7 @@ internal sealed class TreesTask : JobTask
             return TreeDeclarations.Sealed;
         }
 
-        return values.IsCoopetitive ? JointTreeRun.Subject : Name;
+        return values.IsCoopetitive ? VerifiedTreeRun.Subject : Name;
     }
 
     public override Job Create(JobValues values)
@@ -104,14 +103,15 @@ internal sealed class TreesTask : JobTask
         {
             var joint = new VerifiedTreeRun(values.Rounds, values.Get(TreeKeys.IsSealed), values.PartyDeadline);
             int longest = Bounded(joint.LongestAnswer(task, settings), settings);
-            return JobFactory.Make(values, joint, joint.Begin(task, settings), longest, joint.RoundsOf(settings), Name, Attempts);
+            var first = joint.Begin(task, settings);
+            return JobFactory.Make(values, new StoredTreeRun(joint), first, longest, joint.RoundsOf(settings), Name, Attempts);
         }
 
         var run = new TreeRun(values.Rounds, values.PartyDeadline) { MinValidators = values.Delivery.HasLeaders ? values.KMin : 0 };
         var begin = TreeRun.Begin(task, settings);
         return JobFactory.Make(
             values,
-            run,
+            new StoredTreeRun(run),
             begin,
             Bounded(TreeRun.LongestAnswer(task, settings), settings),
             TreeRun.RoundsOf(settings),
@@ -120,5 +120,5 @@ internal sealed class TreesTask : JobTask
         );
     }
 
-    private static JointTreeParty Joint(PartyDataset dataset) => new(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook);
+    private static VerifiedTreeParty Joint(PartyDataset dataset) => new(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook);
 }

@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 /// Both sides of the <see cref="ContributorCount"/> for the preparation of a table. A figure is a column's moments. The model needs a scale
 /// for each column, so withheld moments are sent with noise.
 /// </summary>
-/// <remarks>The upper half of a column's support counts the parties without values, and that of the first word all that mark.</remarks>
+/// <remarks>The upper half of a column's support counts the parties without values.</remarks>
 internal sealed class ColumnContributors(TablePreparation preparation, RoundOrder order)
 {
     private const int MarkShift = 32;
@@ -17,7 +17,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
     /// <summary>The key of the noise at a party without a disclosure log, which would otherwise hold it.</summary>
     private static readonly byte[] ProcessKey = RandomNumberGenerator.GetBytes(SHA256.HashSizeInBytes);
 
-    private readonly bool _isCounted = order.Contributors() is not null && preparation.IsScreened;
+    private readonly bool _isCounted = order.Contributors() is not null;
     private readonly HashSet<int> _shown = [.. order.Contributors()?.Shown ?? default];
     private readonly HashSet<int> _withheld = [.. order.Contributors()?.Withheld ?? default];
 
@@ -51,7 +51,6 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
             return answer;
         }
 
-        answer[0] += 1L << MarkShift;
         foreach (var (index, column) in preparation.Columns.Index().Where(column => answer[column.Item.Moments.Start] == 0))
         {
             answer[column.Screening.Start] += 1L << MarkShift;
@@ -66,7 +65,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
 
     /// <summary>Removes the marks from the aggregate. Returns the warning of columns with too few contributors, or null.</summary>
     /// <exception cref="RescaleException">The round has only counted a column's contributors.</exception>
-    public Diagnostic? Take(long[] sum, int parties, int kMin, bool hasEarlierNodes = false)
+    public Diagnostic? Take(long[] sum, int parties, int kMin)
     {
         if (!_isCounted)
         {
@@ -74,21 +73,14 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
         }
 
         var columns = preparation.Columns;
-        long counted = TakeMark(ref sum[0]);
         long[] lacking = Array.ConvertAll(columns, column => TakeMark(ref sum[column.Screening.Start]));
-        var lackedByNone = columns.Where((_, index) => lacking[index] == 0);
-        long mostValues = lackedByNone.Select(column => sum[column.Moments.Start]).Append(0).Max();
-        bool addsNoise = counted == parties && !hasEarlierNodes;
         bool needsRepeat = false;
         List<string> sparse = [];
         foreach (var (index, column) in columns.Index())
         {
-            // An earlier node marks nothing, but adds at most the full support.
             long support = sum[column.Screening.Start];
-            long supporters = (support + TablePreparation.FullSupport - 1) / TablePreparation.FullSupport;
-            bool mayBeLacked = lacking[index] > 0 || (counted < parties && sum[column.Moments.Start] < mostValues);
             bool isRandom = lacking[index] > 0 && IsUndecided(index);
-            bool hasFew = support >= TablePreparation.FullSupport && mayBeLacked && Math.Max(counted - lacking[index], supporters) < kMin;
+            bool hasFew = support >= TablePreparation.FullSupport && lacking[index] > 0 && parties - lacking[index] < kMin;
             if (hasFew || IsWithheld(index))
             {
                 sparse.Add(column.Field.Name);
@@ -98,7 +90,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
             {
                 sum.AsSpan(column.Moments).Clear();
             }
-            else if (hasFew && addsNoise)
+            else if (hasFew)
             {
                 needsRepeat |= _withheld.Add(index);
             }
@@ -117,7 +109,7 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
             };
         }
 
-        return sparse is [] ? null : Warning(sparse, addsNoise);
+        return sparse is [] ? null : Warning(sparse);
     }
 
     private static long TakeMark(ref long word)
@@ -129,13 +121,9 @@ internal sealed class ColumnContributors(TablePreparation preparation, RoundOrde
 
     private bool IsUndecided(int column) => !_shown.Contains(column) && !_withheld.Contains(column);
 
-    private static Diagnostic Warning(List<string> columns, bool addsNoise)
-    {
-        string effect = addsNoise
-            ? "The scales have noise, because they would be those sites' own means. Add sites"
-            : "Nodes of an earlier release are connected, so the scales can be those sites' own means. Upgrade the nodes";
-        return TrainingCodes.FeatureAtFewSites.Of(
-            $"fewer than k-min sites have enough values of {TablePreparation.Names(columns)}. {effect}, or leave out such columns"
+    private static Diagnostic Warning(List<string> columns) =>
+        TrainingCodes.FeatureAtFewSites.Of(
+            $"fewer than k-min sites have enough values of {TablePreparation.Names(columns)}. "
+                + "The scales have noise, because they would be those sites' own means. Add sites, or leave out such columns"
         );
-    }
 }

@@ -42,9 +42,8 @@ internal static class HeldOutContributors
     /// <param name="sums">The aggregate.</param>
     /// <param name="parties">The parties in it.</param>
     /// <param name="kMin">The job's k_min.</param>
-    /// <param name="knownLacking">The parties without held-out rows by another count, which includes earlier nodes.</param>
     /// <exception cref="RescaleException">There are enough contributors, and the others have sent random words.</exception>
-    public static long Take(RoundOrder order, Span<long> sums, int parties, int kMin, int knownLacking = 0)
+    public static long Take(RoundOrder order, Span<long> sums, int parties, int kMin)
     {
         if (order.Contributors() is not { } count || sums.IsEmpty)
         {
@@ -58,7 +57,7 @@ internal static class HeldOutContributors
         }
 
         sums[0] -= marked << MarkShift;
-        long contributors = parties - Math.Max(marked, knownLacking);
+        long contributors = parties - marked;
         if (contributors < kMin)
         {
             sums.Clear();

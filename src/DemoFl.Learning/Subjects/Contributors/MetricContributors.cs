@@ -23,10 +23,6 @@ internal sealed class MetricContributors
         Sum.Lanes.Add(sum.Lanes);
         var lanes = TrainingLanes.Of(spec, Sum);
         var ofTraining = history?.TrainingMetrics ?? default;
-
-        // An earlier node's trainer may report a figure that all counted parties lack.
-        bool hasUncounted =
-            lanes.CountedParties < sum.Parties && spec is { Purpose: RoundPurpose.Update, Training.Model: TrainingPlan.ExternalModel };
         bool isEvaluation = spec.Purpose == RoundPurpose.Evaluation;
 
         // A trainer with validation data may measure its metrics only in evaluation rounds.
@@ -46,7 +42,7 @@ internal sealed class MetricContributors
                 Repeat = isHidden && isEvaluation ? asked with { Shown = new(asked.Shown.Union(_shown)) } : Repeat;
             }
 
-            bool isReported = isHidden && (contributors > 0 || hasUncounted);
+            bool isReported = isHidden && contributors > 0;
             bool isNamed = figure >= TrainingLanes.FirstMetricFigure && !asked.Withheld.Contains(figure);
 
             // An untrained model can leave a party without a correct answer, or a metric without a case.
@@ -54,7 +50,7 @@ internal sealed class MetricContributors
             bool isKnownFromTraining = isEvaluation && ofTraining.Contains(NameOf(figure, spec));
             if (isReported)
             {
-                _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && contributors > 0 && isCertain, hasUncounted));
+                _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && isCertain));
             }
             else if (isNamed && lacking == sum.Parties && areMetricsDue && !isKnownFromTraining)
             {
@@ -171,18 +167,15 @@ internal sealed class MetricContributors
         return EvaluationCodes.EvaluationPartial.Of(name, text) with { Severity = DiagnosticSeverity.Note };
     }
 
-    private static Diagnostic Explain(string name, bool isTooFew, bool hasUncounted)
-    {
-        string earlier = hasUncounted ? ". Nodes of an earlier release are not counted" : "";
-        return isTooFew
+    private static Diagnostic Explain(string name, bool isTooFew) =>
+        isTooFew
             ? TrainingCodes.MetricWithheld.Of(
                 name,
                 $"fewer than k-min parties contribute to the metric '{name}', so it is withheld: its total would reveal their own figures. "
-                    + $"Let every trainer report it with a count above 0, or none{earlier}"
+                    + "Let every trainer report it with a count above 0, or none"
             )
             : TrainingCodes.MetricUncounted.Of(
                 name,
-                $"a round has no '{name}', because a party lacks it and no earlier round had counted k-min others{earlier}"
+                $"a round has no '{name}', because a party lacks it and no earlier round had counted k-min others"
             );
-    }
 }

@@ -12,15 +12,16 @@ namespace DemoFl.Learning;
 public sealed class EvaluationParty(TableTask task, string model, Dataset heldOut) : IPartySubject
 {
     private readonly Model _model = task.Build(model);
+    private readonly FederatedMetrics _metrics = new(task.Objective);
 
     /// <summary>Compares the parties with those of earlier jobs; null without a disclosure log.</summary>
     internal FitSites? Sites { get; init; }
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
-        MetricsOf(order).Length is var length && (order.RingBits, order.Length) == (64, length)
+        (order.RingBits, order.Length) == (64, _metrics.Length)
             ? null
-            : $"evaluation needs {length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
+            : $"evaluation needs {_metrics.Length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
 
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
@@ -34,11 +35,11 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
 
         var bytes = await content.BytesAsync(cancellation);
         long[] sums = await HeavyWork.OnThreadOfItsOwn(() =>
-            MetricsOf(order).Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
+            _metrics.Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
         );
         if (order.Contributors() is not null)
         {
-            MetricsOf(order).MarkLackingAuc(sums);
+            _metrics.MarkLackingAuc(sums);
         }
 
         HeldOutContributors.Mark(order, sums);
@@ -61,6 +62,4 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
             return false;
         }
     }
-
-    private FederatedMetrics MetricsOf(RoundOrder order) => FederatedMetrics.For(task.Objective, order.Length);
 }

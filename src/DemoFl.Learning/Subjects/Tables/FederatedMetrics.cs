@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 /// Federated evaluation metrics over all parties' held-out rows. Totals are exact, as in training. Each party adds noise to its confusion
 /// matrix, because a cell may hold few rows.
 /// </summary>
-internal partial class FederatedMetrics(Objective objective)
+internal sealed class FederatedMetrics(Objective objective)
 {
     private const double One = 1 << MeasureTally.FractionBits;
 
@@ -23,15 +23,11 @@ internal partial class FederatedMetrics(Objective objective)
 
     private int MatrixClasses => objective.Outputs <= MaxClasses ? objective.Outputs : 0;
 
-    private bool IsRegression => objective.IsRegression;
-
-    private bool HasAucMark => !IsRegression && Length > Sums + (MatrixClasses * MatrixClasses);
-
-    /// <summary>The answer length in 64-bit words. Classification ends with a mark, by which <see cref="For"/> recognises it.</summary>
-    public virtual int Length => IsRegression ? ErrorSums.Words : Sums + (MatrixClasses * MatrixClasses) + 1;
+    /// <summary>The answer length in 64-bit words. Classification ends with the count of parties without an AUC.</summary>
+    public int Length => objective.IsRegression ? ErrorSums.Words : Sums + (MatrixClasses * MatrixClasses) + 1;
 
     /// <summary>Computes one party's contribution.</summary>
-    public virtual long[] Measure(Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
+    public long[] Measure(Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
     {
         float[] outputs =
             heldOut.Count == 0 ? [] : Evaluator.PredictOutputs(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
@@ -48,7 +44,7 @@ internal partial class FederatedMetrics(Objective objective)
     /// <summary>Marks a party's answer if its held-out rows are of one class.</summary>
     public void MarkLackingAuc(long[] answer)
     {
-        if (HasAucMark && answer[0] > 0 && answer[4] == 0)
+        if (!objective.IsRegression && answer[0] > 0 && answer[4] == 0)
         {
             answer[^1] = 1;
         }
@@ -57,7 +53,7 @@ internal partial class FederatedMetrics(Objective objective)
     /// <summary>Removes an AUC that fewer than k of the parties with held-out rows have, and returns whether there was one.</summary>
     public bool RemoveRareAuc(long[] sum, long contributors, int kMin)
     {
-        if (!HasAucMark || sum[4] == 0 || sum[^1] == 0 || contributors - sum[^1] >= kMin)
+        if (objective.IsRegression || sum[4] == 0 || sum[^1] == 0 || contributors - sum[^1] >= kMin)
         {
             return false;
         }
@@ -81,7 +77,7 @@ internal partial class FederatedMetrics(Objective objective)
         string title = string.Create(CultureInfo.InvariantCulture, $"Model evaluation on {sum[0]:N0} held-out rows");
         if (objective.IsRegression)
         {
-            var numbers = ErrorsIn(sum, scale);
+            var numbers = new ErrorSums(scale.Scale).Read(sum);
             return new Plot(
                 title,
                 [
@@ -116,8 +112,6 @@ internal partial class FederatedMetrics(Objective objective)
 
         return new Plot(title, [.. bars]);
     }
-
-    protected virtual RegressionMetrics ErrorsIn(long[] sum, TargetScale scale) => new ErrorSums(scale.Scale).Read(sum);
 
     /// <summary>The party's metrics are exact, and each is rounded once, so that a mean is off by less than 2^-24.</summary>
     private long[] Measure(ClassMetrics metrics, long[] answer)

@@ -21,9 +21,9 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
     {
-        if (task.Filter is not null && !IsFilling(order) && !TablePreparation.For(task, order).IsScreened)
+        if (!IsFilling(order) && Declarations.Of(order).Level is null)
         {
-            return "the preparation of filtered rows needs a protection level";
+            return "the preparation of a table needs a protection level";
         }
 
         int length = IsFilling(order) ? _filling.Length : TablePreparation.For(task, order).Length;
@@ -56,13 +56,13 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
 
     private ExactAnswer AnswerMoments(RoundOrder order, TablePreparation preparation, CancellationToken cancellation)
     {
-        if (preparation.IsScreened && Log is not null)
+        if (Log is not null)
         {
             return Log.Answer(order, preparation, rows, cancellation);
         }
 
         long[] sums = new ColumnContributors(preparation, order).Measure(rows, book: null, cancellation);
-        return new ExactAnswer(sums) { Exemption = Log is null ? LogExemption.NoLog : LogExemption.None };
+        return new ExactAnswer(sums) { Exemption = LogExemption.NoLog };
     }
 
     private static bool IsFilling(RoundOrder order) => ((SubjectOrder)order).Terms.Subject == TableRun.Filling;

@@ -36,7 +36,8 @@ public sealed class TableModel : ITableModel
         var (layout, values, metadata) = Safetensors.Read(path);
         return Of(layout, values, metadata)
             ?? throw new InvalidDataException(
-                $"{path} does not say which columns it was trained on: it is from an earlier release, or not a tabular model. `demofl model predict --by-position` matches its columns by position."
+                $"{path} does not say which columns it was trained on: it is not a tabular model, or was saved without them. "
+                    + "`demofl model predict --by-position` matches its columns by position."
             );
     }
 

@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -11,7 +12,7 @@ namespace DemoFl.Learning;
 /// An answer is a flag for noisy moments, each column's moments, and each column's screening: its support, then the noisy counts of
 /// <see cref="StrictMoments"/>. At level strict, the answer of a <see cref="CategoryScreen"/> follows.
 /// </remarks>
-internal partial class TablePreparation
+internal sealed class TablePreparation
 {
     /// <summary>The support that a column needs. A party adds its non-zero values up to this number.</summary>
     public const int FullSupport = SmallestCount.Usual;
@@ -22,7 +23,6 @@ internal partial class TablePreparation
     private const int MaxNamed = 10;
 
     private readonly CategoryScreen? _categories;
-    private readonly int _length;
 
     public TablePreparation(TableTask task, bool screensCategories = false)
     {
@@ -32,28 +32,32 @@ internal partial class TablePreparation
         // Residual-based losses use a standardised target; the log link for counts needs no scaling.
         bool scalesTarget = task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber;
         Columns = [.. scalesTarget ? columns.Append(new Column(task.Target, null, IsScaled: true)) : columns];
-        _length = 1 + (Columns.Length * ColumnMoments.Words);
+        Length = 1 + (Columns.Length * ColumnMoments.Words);
         foreach (var (index, column) in Columns.Index())
         {
             int first = 1 + (index * ColumnMoments.Words),
                 screening = 2 + (column.Bounds is null ? PowerOfTwoBins.Count : 0);
-            Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = _length..(_length + screening) };
-            _length += screening;
+            Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = Length..(Length + screening) };
+            Length += screening;
         }
 
         _categories = screensCategories ? new CategoryScreen(task) : null;
-        _length += _categories?.Length ?? 0;
+        Length += _categories?.Length ?? 0;
     }
 
     public Column[] Columns { get; }
 
     /// <summary>The answer length in 64-bit words; at least 1.</summary>
-    public virtual int Length => _length;
+    public int Length { get; }
+
+    /// <summary>The preparation at a round's protection level.</summary>
+    public static TablePreparation For(TableTask task, RoundOrder order) =>
+        new(task, screensCategories: Declarations.Of(order).Level == ProtectionLevel.Strict);
 
     /// <summary>Computes one party's exact contribution. The moments are bit-identical however the rows are partitioned.</summary>
-    public virtual long[] Measure(Dataset rows, CancellationToken cancellation)
+    public long[] Measure(Dataset rows, CancellationToken cancellation)
     {
-        long[] answer = new long[_length];
+        long[] answer = new long[Length];
         foreach (var column in Columns)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -109,7 +113,7 @@ internal partial class TablePreparation
     }
 
     /// <summary>A column's exact moments, or rough ones from its screening if those are unusable.</summary>
-    protected virtual (double Mean, double StdDev, bool IsKnown, bool IsRough) Estimate(Column column, long[] sum, SmallestCount least)
+    private static (double Mean, double StdDev, bool IsKnown, bool IsRough) Estimate(Column column, long[] sum, SmallestCount least)
     {
         var (_, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
         bool isKnown = sum[column.Screening.Start] >= FullSupport;
@@ -123,7 +127,7 @@ internal partial class TablePreparation
     }
 
     /// <summary>A warning about all columns, or null.</summary>
-    protected virtual Diagnostic? Caveat(long[] sum) =>
+    private static Diagnostic? Caveat(long[] sum) =>
         sum[0] != 0
             ? TrainingCodes.ScalesNoisy.Of(
                 "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "

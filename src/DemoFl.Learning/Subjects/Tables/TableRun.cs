@@ -30,7 +30,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>A custom strategy; null for federated averaging or the job's server optimiser.</summary>
     public IStrategy? Strategy { get; init; }
 
-    /// <summary>The job's level for the preparation; null for strict, with <see cref="TablePreparation.WithFallback"/>.</summary>
+    /// <summary>The job's level for the preparation; null for strict.</summary>
     internal ProtectionLevel? Level { get; init; }
 
     /// <inheritdoc/>
@@ -107,7 +107,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var current = (TrainingState)state;
         if (current is EvaluatedState { Measures: var sum })
         {
-            var metrics = FederatedMetrics.For(task.Objective, sum.Length);
+            var metrics = new FederatedMetrics(task.Objective);
             var scale = model.TargetScaleIn(current.Parameters);
             return new SubjectReport { Plot = metrics.Show(sum, scale, task.Target.Levels) };
         }
@@ -151,7 +151,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         else
         {
             var contributors = new ColumnContributors(preparation, order);
-            withheld = contributors.Take(words, sum.Parties, rules.KMin, sum.HasEarlierNodes);
+            withheld = contributors.Take(words, sum.Parties, rules.KMin);
             next = Prepared(current, order.Round, WriteInputLayer);
         }
 
@@ -161,11 +161,6 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         }
 
         bool isFirst = current.CommittedRounds == 0;
-        if (isFirst && ScreensCategories && preparation.UncountedCategories(task) is { } exposed)
-        {
-            limits.Add(exposed);
-        }
-
         if (isFirst && PoissonLoss.Warning(task, rules.Training.LearningRate) is { } warning)
         {
             unresolved.Add(warning);
@@ -187,7 +182,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         }
     }
 
-    /// <summary>Whether training has counted some parties with held-out rows, but too few. Earlier nodes are in that count.</summary>
+    /// <summary>Whether training has counted some parties with held-out rows, but too few.</summary>
     private bool HasFewValidators(TrainingHistory history)
     {
         bool hasEnough = rules.Fraction < 1 ? history.CanValidate : history.Validators >= rules.KMin;
@@ -197,14 +192,14 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>Removes the metrics that have too few contributors from an evaluation, and says so.</summary>
     private Diagnostic? CountEvaluators(RoundOrder order, long[] sum, int parties, TrainingHistory history)
     {
-        long contributors = HeldOutContributors.Take(order, sum, parties, rules.KMin, history.NonValidators);
+        long contributors = HeldOutContributors.Take(order, sum, parties, rules.KMin);
         bool hasHeldOutRows = contributors > 0 || history.Validators > 0;
         if (hasHeldOutRows && contributors < Math.Min(rules.KMin, parties))
         {
             return history.Validators >= rules.KMin ? SitesChanged : FewHoldOut;
         }
 
-        return FederatedMetrics.For(task.Objective, sum.Length).RemoveRareAuc(sum, contributors, rules.KMin)
+        return new FederatedMetrics(task.Objective).RemoveRareAuc(sum, contributors, rules.KMin)
             ? TrainingCodes.AucWithheld.Of("the evaluation has no AUC, because fewer than k-min sites hold out rows of several classes")
             : null;
     }
@@ -230,9 +225,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     {
         string subject = QueryLevels.SubjectOf(Preparation, Level ?? ProtectionLevel.Strict);
         int length = new TablePreparation(task, ScreensCategories).Length;
-        var question = CountingQuestion(subject, state, length) with { TakesAllUntil = new Round(2) };
-        question = TablePreparation.WithUncountedCategories(question, task);
-        return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
+        return new(CountingQuestion(subject, state, length) with { TakesAllUntil = new Round(2) });
     }
 
     private NextStep.Ask AskImputation(SubjectState state)
@@ -247,8 +240,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var metrics = new FederatedMetrics(task.Objective);
         var question = CountingQuestion(Evaluation, state, metrics.Length);
         bool hidesSites = rules.OnPartyLost is not null && history.Validators > 0;
-        question = question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null };
-        return new(metrics.WithFallback(question));
+        return new(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null });
     }
 
     /// <summary>A question whose round also counts its contributors, if it has leaders.</summary>

@@ -11,17 +11,25 @@ namespace DemoFl.Learning;
 /// A tabular learning task shared by all owners: schema, loss and class weights. It is announced to each node, signed with every round and
 /// stored in the model file. Immutable.
 /// </summary>
-public sealed partial class TableTask
+public sealed class TableTask
 {
     /// <summary>The task's key in a model file's metadata.</summary>
     public const string Fact = "table";
+
+    /// <summary>The part of a <see cref="Text"/> which says that typed durations are converted to their field's unit.</summary>
+    internal const string DurationsPart = "durations";
 
     private const string SchemaPart = "schema",
         LossPart = "loss",
         WeightsPart = "classWeights",
         ScalesPart = "scales",
         FilterPart = "where",
-        AgreedPart = "agreed";
+        AgreedPart = "agreed",
+        DrawsPart = "heldOut";
+
+    /// <summary>The last parts of a <see cref="Text"/>, in this order. The stored format leaves them out of the hash.</summary>
+    private const string DrawsNote = $",\"{DrawsPart}\":\"persons\"",
+        DurationsNote = $",\"{DurationsPart}\":\"unit\"";
     private const string NoTask = "The description of the tabular task is invalid; export the model again.";
 
     /// <param name="schema">The columns.</param>
@@ -71,7 +79,7 @@ public sealed partial class TableTask
 
         var text = new JsonObject
         {
-            // Release 2 would ignore the filter and train on all rows.
+            // The spelling of the schema is part of the hash that stored runs have.
             [SchemaPart] = JsonNode.Parse(filter is null ? schema.ToJson() : SchemaText.Guarded(schema)),
             [LossPart] = Objective.Loss.ToString(),
             [AgreedPart] = isAgreed,
@@ -92,7 +100,8 @@ public sealed partial class TableTask
         }
 
         DrawsByPerson = drawsByPerson;
-        Text = WithDurations(WithDraws(text.ToJsonString()), schema);
+        string notes = (drawsByPerson ? DrawsNote : "") + (schema.ConvertsDurations ? DurationsNote : "");
+        Text = text.ToJsonString()[..^1] + notes + "}";
         Hash = HashOf(Text);
     }
 
@@ -128,6 +137,9 @@ public sealed partial class TableTask
 
     /// <summary>The hash of <see cref="Text"/>, apart from its notes on draws and durations.</summary>
     public Hash256 Hash { get; }
+
+    /// <summary>Whether training holds out a person's rows together. Minimum counts count persons either way.</summary>
+    internal bool DrawsByPerson { get; }
 
     /// <summary>Selects the rows to train and evaluate on; null for all.</summary>
     internal RowFilter? Filter { get; }
@@ -187,7 +199,7 @@ public sealed partial class TableTask
             }
 
             var stored = TableSchema.Parse(Encoding.UTF8.GetBytes(schemaJson.ToJsonString()));
-            var schema = AsTrained(stored, task);
+            var schema = StoredTask.SchemaAsTrained(stored, task);
             var weights = WeightsIn(task[WeightsPart]);
             bool isAgreed = task[AgreedPart]!.GetValue<bool>();
             var scales = ScalesIn(task[ScalesPart]);
@@ -210,6 +222,18 @@ public sealed partial class TableTask
     /// <exception cref="FormatException">The condition is malformed or does not fit the schema.</exception>
     internal TableTask Where(string? filter) =>
         new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter, DrawsByPerson);
+
+    internal TableTask DrawingByPerson() =>
+        new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, FilterText, drawsByPerson: true);
+
+    /// <summary>The part of a <see cref="Text"/> that is hashed.</summary>
+    internal static string HashedPartOf(string text) => WithoutLast(WithoutLast(text, DurationsNote), DrawsNote);
+
+    /// <summary>The <see cref="Hash"/> of the task with this text.</summary>
+    internal static Hash256 HashOf(string text) => Hash256.Of(Encoding.UTF8.GetBytes(HashedPartOf(text)));
+
+    private static string WithoutLast(string text, string note) =>
+        text.EndsWith(note + "}", StringComparison.Ordinal) ? text[..^(note.Length + 1)] + "}" : text;
 
     private static JsonArray ArrayOf(double[] numbers) => [.. numbers.Select(n => (JsonNode)n)];
 

@@ -61,7 +61,7 @@ internal static class ClippingReport
             && layout.Tensors.All(t => clipped.GetValueOrDefault(t.Name) <= 2 * allowed * Math.Max(t.Length, MinTensorLength));
     }
 
-    /// <summary>Older nodes report only their total. A sum at its extreme still shows a value that every party clipped.</summary>
+    /// <summary>A round without details has only a total. A sum at its extreme still shows a value that every party clipped.</summary>
     private static long[] Saturated(RoundSpec spec, RoundSum sum, ParameterLayout layout)
     {
         if (spec.Encoding.IsRotated || sum.Vector is not RingVector vector)

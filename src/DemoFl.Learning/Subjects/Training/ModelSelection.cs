@@ -26,12 +26,6 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     )
     {
         var earlier = before.HistoryUnder(rules);
-        if (spec.Details is null && earlier.ValidatesInTraining)
-        {
-            // With an older node connected, the same trainers cannot say what they measure.
-            totals = totals with { Source = MetricSource.Validation };
-        }
-
         var history = WithValidation(earlier, spec, totals, contributors) with
         {
             ModelRound = spec.Round,
@@ -180,7 +174,6 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
             {
                 CanValidate = history.CanValidate || validators >= rules.KMin,
                 Validators = validators,
-                NonValidators = parties - validators,
             };
         }
 

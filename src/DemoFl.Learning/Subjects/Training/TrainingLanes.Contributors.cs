@@ -6,7 +6,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-// The marks of a ContributorCount. They take the upper bits of other counters, which earlier nodes leave zero.
+// The marks of a ContributorCount. They take the upper bits of other counters.
 internal sealed partial class TrainingLanes
 {
     /// <summary>The figures: the loss with its examples, the accuracy, and then the job's metrics.</summary>

@@ -24,8 +24,7 @@ internal sealed partial class TrainingLanes(RoundSpec spec, RingVector lanes)
     private const int Loss = Excess + 1,
         FirstMetric = Loss + ExactSum.Words;
 
-    // Those two counts need 17 bits. Their upper bits hold the integer part and the fraction of the accuracy's remainder, so that a
-    // round has the same counters with older nodes, which leave these bits zero.
+    // Those two counts need 17 bits. Their upper bits hold the integer part and the fraction of the accuracy's remainder.
     private const int PartyBits = 17,
         FractionBits = 28;
     private const long PartyMask = (1L << PartyBits) - 1;
@@ -132,7 +131,7 @@ internal sealed partial class TrainingLanes(RoundSpec spec, RingVector lanes)
         MarkLacking(result);
     }
 
-    /// <summary>The number of parties of a calibration round that do not report a metric. Earlier nodes are not counted.</summary>
+    /// <summary>The number of parties of a calibration round that do not report a metric.</summary>
     public long PartiesWithout(int metric) => Words[SumLane(metric)];
 
     /// <summary>Reads the totals. They have no figures if the round <see cref="MixesFigures"/>.</summary>

@@ -42,7 +42,7 @@ public class TrainingState : SubjectState
     /// <summary>Opaque state that the task needs to resume. Stored with the model.</summary>
     public ReadOnlyMemory<byte> Beside { get; init; }
 
-    /// <summary>The state of averaging and evaluation; null before the first commit and in runs stored before version 0.3.</summary>
+    /// <summary>The state of averaging and evaluation; null until a commit has stored one.</summary>
     public TrainingHistory? History { get; init; }
 
     /// <summary>The L-BFGS search. It is not stored: after a restart, a new search from the model finds the same minimum.</summary>

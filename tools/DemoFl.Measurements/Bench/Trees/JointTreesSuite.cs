@@ -63,7 +63,7 @@ internal sealed class JointTreesSuite : ISuite
         TreeProcesses.RunAsync(
             folder,
             TreeProcesses.TablesOf(folder, Owners),
-            layout == "masked" ? "trees" : JointTreeRun.Subject,
+            layout == "masked" ? "trees" : VerifiedTreeRun.Subject,
             [
                 $"layout={layout}",
                 $"rounds={trees}",
@@ -96,7 +96,7 @@ internal sealed class JointTreesSuite : ISuite
                     }
                 )
             )
-            .And(JointProgress.Cut([], 16, edges));
+            .WithEdges(16, [.. edges]);
         var leaders = new ThreeLeaders();
         var random = new Random(1);
         while (progress.Trees!.Round == 0)
@@ -105,7 +105,7 @@ internal sealed class JointTreesSuite : ISuite
             var concluded = await leaders.DoAsync(leader =>
                 JointLevel.ConcludeAsync(progress, leader, [.. parts[leader.Index].Select(x => (long)x.Low)])
             );
-            progress = progress.And(JointProgress.Grow(concluded[0]));
+            progress = progress.With(concluded[0]);
         }
 
         return (leaders.Rounds, leaders.BytesEach / 1e6);

@@ -68,7 +68,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
             }
             else if ((string?)happened["event"] == "round")
             {
-                bool isFirst = (ulong)happened["round"]! <= (task == DemoFl.Trees.JointTreeRun.Subject ? 2UL : 1);
+                bool isFirst = (ulong)happened["round"]! <= (task == DemoFl.Trees.VerifiedTreeRun.Subject ? 2UL : 1);
                 measured = measured with
                 {
                     Seconds = measured.Seconds + (isFirst ? 0 : (double)happened["seconds"]!),
