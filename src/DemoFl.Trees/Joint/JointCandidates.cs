@@ -4,7 +4,7 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// Split candidates, the same for every node: each bin edge of a numeric feature and each single category of a categorical one, with both
-/// default directions for missing values. An adaptive run also tries missing against present: by an edge below all numbers, or by the
+/// default directions for missing values. Missing against present is a candidate too: by an edge below all numbers, or by the
 /// bin after the last category, which stands for all of them.
 /// </summary>
 internal sealed class JointCandidates

@@ -84,7 +84,8 @@ internal static class EarlierTrees
         using var log = ReaderAfterHeader(state);
         var begin = TreeProgress.Read(state[..Position()]);
         log.ReadByte();
-        log.BaseStream.Position += (long)log.ReadInt32() * Hash256.Size;
+        long parties = log.ReadInt32();
+        log.BaseStream.Position += parties * Hash256.Size;
         var units = new GradientUnits(begin.Task.Objective, log.ReadByte(), log.ReadDouble());
         log.BaseStream.Position += FloatOrder.Powers * begin.Features.Count(feature => !feature.HasLevels);
         if (log.BaseStream.ReadByte() < 0)

@@ -4,8 +4,8 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// The state of a coopetitive run: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The
-/// rounds are a roll call, the key agreement if the run is sealed, one or two for the bin edges, and the tree levels. Immutable.
+/// The state of a coopetitive run: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The rounds
+/// are a roll call, the key agreement if the run is sealed, one or two for the bin edges, and the tree levels. Immutable.
 /// </summary>
 /// <param name="Progress">The trees. In a sealed run, the server's copy never advances beyond the header.</param>
 internal sealed record VerifiedLog(JointProgress Progress)

@@ -243,7 +243,7 @@ internal sealed class ProjectFile
 
         try
         {
-            // As in a job, the filter gets the spelling that every node reads alike.
+            // As in a job, the filter gets the spelling that is stored.
             var job = SubmittedExpressions.Apply(JobFile.Read(path: null, []).With(JobSettings.Named(CohortKeys.Where), given.Text)!);
             return new RowFilter(job.TextOf(CohortKeys.Where)!, schema).Text;
         }

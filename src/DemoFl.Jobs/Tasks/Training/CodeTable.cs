@@ -20,7 +20,7 @@ internal sealed record CodeTable(string Schema, string? Where)
             ? new(values.ReadSchema(values.Schema).ToFileJson(), SubmittedExpressions.Apply(values).TextOf(CohortKeys.Where))
             : null;
 
-    /// <exception cref="InvalidDataException">The text is malformed, or has a term that this release does not know.</exception>
+    /// <exception cref="InvalidDataException">The text is malformed, or has a term that is unknown.</exception>
     public static CodeTable Parse(string json)
     {
         try
@@ -29,7 +29,7 @@ internal sealed record CodeTable(string Schema, string? Where)
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException("The job's table is malformed, or of a later release.", e);
+            throw new InvalidDataException("The job's table is malformed, or needs a newer DemoFl.", e);
         }
     }
 
