@@ -31,13 +31,13 @@ public sealed class LedgerRunTests : FolderTests
     }
 
     [Fact]
-    public async Task Resume_LedgerStoredWithoutLaterSchemaProperties_KeepsItsSchema()
+    public async Task Resume_LedgerWithASchema_NeedsTheSameSchema()
     {
         string table = Folder.Write("t.csv", "x,y\n" + string.Concat(Enumerable.Range(0, 100).Select(i => $"{i % 10},{i % 10 > 4}\n")));
 
         Assert.Equal(ExitCode.Success, await ExitCodeAsync("'unit': 'g'", "rounds=2"));
-        Assert.Equal(ExitCode.Success, await ExitCodeAsync("'unit': 'g', 'decimalChar': ','", "rounds=3", "--resume"));
-        Assert.NotEqual(ExitCode.Success, await ExitCodeAsync("'unit': 'kg', 'decimalChar': ','", "rounds=4", "--resume"));
+        Assert.Equal(ExitCode.Success, await ExitCodeAsync("'unit': 'g'", "rounds=3", "--resume"));
+        Assert.NotEqual(ExitCode.Success, await ExitCodeAsync("'unit': 'g', 'decimalChar': ','", "rounds=4", "--resume"));
 
         async Task<int> ExitCodeAsync(string properties, params string[] rest)
         {

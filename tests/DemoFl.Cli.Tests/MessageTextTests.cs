@@ -3,8 +3,9 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>
-/// No decision outside a <c>Compatibility</c> folder depends on a message's wording. The scan finds a search in a value that is named like
-/// a message, and a comparison with a phrase or with a constant that holds one. Two messages may be compared, so that neither is repeated.
+/// Only migrations and the translations of libraries' errors decide by a message's wording. The scan finds a search in a value that is
+/// named like a message, and a comparison with a phrase or with a constant that holds one. Two messages may be compared, so that neither
+/// is repeated.
 /// </summary>
 public sealed class MessageTextTests
 {
@@ -12,6 +13,18 @@ public sealed class MessageTextTests
     private const string Search = @"\.(Contains|(?i:startsWith|endsWith|indexOf|lastIndexOf)|includes|find|match|search)\(";
     private const string Comparison = $@"(([=!]==?|\bis|\bis not|\bcase) |{Search}|\.Equals\()";
     private const string Phrase = @"(""[^""\n]*([a-z]{2}:? | [a-z]{2})[^""\n]*""|'[a-z ]*([a-z]{2} | [a-z]{2})[a-z ]*')";
+
+    /// <summary>The files that recognise errors which another program or library gives only as text.</summary>
+    private static readonly string[] Translations =
+    [
+        "EthereumErrors.cs",
+        "KestrelErrors.cs",
+        "PostgresErrors.cs",
+        "RuntimeErrors.cs",
+        "SqliteErrors.cs",
+        "YamlErrors.cs",
+        "_compatibility.py",
+    ];
 
     /// <summary>Lines that resemble such a decision, by file and by a part of the line.</summary>
     private static readonly (string File, string Code)[] Harmless =
@@ -37,7 +50,6 @@ public sealed class MessageTextTests
         // The contents of files, and the names of units and curves.
         ("UnsupportedFormat.cs", "SQLite format 3"),
         ("SchemaText.cs", "FixedScaleGuard"),
-        ("EarlierTrees.cs", "OriginsGuard"),
         ("TreeLogReader.cs", "TreeLogWriter.Name"),
         ("SignedRoster.cs", "SignatureMark"),
         ("KitTemplates.cs", "CommonPart"),
@@ -73,7 +85,7 @@ public sealed class MessageTextTests
     );
 
     [Fact]
-    public void Source_OutsideCompatibility_NeverDecidesByAMessagesText()
+    public void Source_OutsideMigrations_NeverDecidesByAMessagesText()
     {
         string[] skipped = ["/obj/", "/bin/", "/python/tests/", "/python/examples/"];
         var sources = Directory
@@ -84,7 +96,7 @@ public sealed class MessageTextTests
 
         string[] found = [.. DecisionsIn(sources)];
 
-        Assert.True(found is [], $"Decide by a type, or move the recognition to Compatibility:\n{string.Join('\n', found)}");
+        Assert.True(found is [], $"Decide by a type, or move the recognition to a migration:\n{string.Join('\n', found)}");
     }
 
     [Theory]
@@ -114,9 +126,9 @@ public sealed class MessageTextTests
             .SelectMany(source => Constant.Matches(source.Value), (source, constant) => $"{TypeOf(source.Key)}.{constant.Groups["name"]}")
             .ToHashSet();
         return from source in sources
-            where !source.Key.Contains("/Compatibility/", StringComparison.Ordinal)
+            where !source.Key.Contains("/Migration/", StringComparison.Ordinal)
             let file = Path.GetFileName(source.Key)
-            where file != "_compatibility.py"
+            where !Translations.Contains(file)
             from line in source.Value.Split('\n').Index()
             where line.Item.TrimStart() is not (['/', '/' or '*', ..] or ['#', ..])
             where Decision.IsMatch(line.Item) || Operand.Matches(line.Item).Any(operand => IsPhrase(file, operand.Groups["name"].Value))

@@ -109,7 +109,7 @@ public sealed class FilterGuardTests : FolderTests
         var trainer = await ReadAsync(job);
         var named = ProtectionLevels.Names[level];
         string subject = QueryLevels.SubjectOf(TableRun.Preparation, named);
-        var order = OrderOf(new(subject, default, new TablePreparation(job.Table!).Length));
+        var order = OrderOf(new(subject, default, new TablePreparation(job.Table!, named == ProtectionLevel.Strict).Length));
         var vector = new Sharing.RingVector(Sharing.RingWidth.Bits64, order.Length);
         (await trainer.Subjects[subject].AnswerAsync(order, new Broadcast(default), default)).Write(vector, vector);
         Assert.Equal(isExact, vector.SignedAt(0) == 0);
@@ -213,8 +213,11 @@ public sealed class FilterGuardTests : FolderTests
         return handlers[terms.Subject].AnswerAsync(OrderOf(terms), new Broadcast(job.Begin!.Content), default);
     }
 
-    internal sealed class Broadcast(ReadOnlyMemory<byte> content) : IRoundContent
+    internal sealed class Broadcast(ReadOnlyMemory<byte> content) : INodeContent
     {
+        /// <summary>No first round signs or verifies anything.</summary>
+        public IPartyNode Node => null!;
+
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(content);
 
         public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>

@@ -147,7 +147,7 @@ public sealed class TrainingPersonsTests : VisitsTests
     public void Preparation_OfValuesAndChangesOfFewPatients_IsNotExact(string identifier, bool hasPersons)
     {
         var job = JobOf();
-        var preparation = new TablePreparation(job.Table!);
+        var preparation = new TablePreparation(job.Table!, screensCategories: true);
         var terms = new SubjectTerms(QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict), default, preparation.Length);
         var order = new SubjectOrder(default, new Round(1), terms, Layout.Masked, [default], 1, default, default);
 
