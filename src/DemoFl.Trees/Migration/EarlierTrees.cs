@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
