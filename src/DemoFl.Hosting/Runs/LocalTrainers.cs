@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
