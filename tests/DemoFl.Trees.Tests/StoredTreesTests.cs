@@ -22,6 +22,22 @@ public sealed class StoredTreesTests : FolderTests
     [InlineData("private-release-8", "0e94cc195a0afa66")]
     public void Read_AStoredState_HasItsModel(string name, string digest) => Assert.Equal(digest, DigestOf(StateOf(name)));
 
+    /// <summary>Age and dose had two candidates each, and the ward ten. Today it has twelve.</summary>
+    [Fact]
+    public void Read_ACoopetitiveSplitAfterACategoricalFeature_HasItsFeature()
+    {
+        byte[] header = JointProgress.Begin(Sick, new TreeSettings { Depth = 1, HeldOut = 0 });
+        var rounds = """
+            {"parties":[],"rowBits":10,"cuts":[[50],[10],[],[1]]}
+            {"level":[15,-100,100]}
+
+            """u8;
+
+        var model = TreesFile.Read([.. header, .. rounds]);
+
+        Assert.Equal("smokes", model.Inputs.Features[model.Trees[0][0].Split!.Feature].Name);
+    }
+
     [Theory]
     [InlineData("exact-release-3")]
     [InlineData("coopetitive-release-2")]

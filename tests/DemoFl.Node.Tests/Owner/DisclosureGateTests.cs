@@ -104,9 +104,9 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Party_OfSecretSums_NeedsALeaderThatIsAParty()
     {
-        var subjects = new Dictionary<string, IPartySubject> { ["own"] = new VerifiedTreeParty(() => null!) };
+        var subjects = new Dictionary<string, IPartySubject> { [VerifiedTreeRun.Subject] = new VerifiedTreeParty(() => null!) };
         var gate = DisclosureGate.Of(_options with { Subjects = subjects });
-        var order = OrderOf("own");
+        var order = OrderOf(VerifiedTreeRun.Subject);
         Assert.Contains("no leader is a party", gate.AsParty(order, OwnerPolicyTests.Leaders())?.Told, StringComparison.Ordinal);
         Assert.Null(gate.AsParty(order with { Participants = [Some.Node(2)] }, OwnerPolicyTests.Leaders()));
     }
