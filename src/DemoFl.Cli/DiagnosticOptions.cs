@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Wire;
 
 namespace DemoFl.Cli;
 
@@ -33,13 +34,20 @@ internal sealed class DiagnosticOptions
         Recursive = true,
     };
 
+    private readonly Option<string?> _packageProtocol = new("--package-protocol")
+    {
+        Description = "The protocol version of the package that runs the command. For use by the Python and R packages.",
+        Hidden = true,
+        Recursive = true,
+    };
+
     private enum DiagnosticFormat
     {
         Text,
         Json,
     }
 
-    public Option[] All => [_fail, _ignore, _format, _forward];
+    public Option[] All => [_fail, _ignore, _format, _forward, _packageProtocol];
 
     /// <summary>Whether the running command writes each diagnostic to standard error as JSON, in place of its text.</summary>
     public static bool WritesJson => DiagnosticSink.Current?.Recorded is not null;
@@ -59,6 +67,7 @@ internal sealed class DiagnosticOptions
     /// <exception cref="CliException">A code is unknown, or the command has succeeded and is to fail on its warnings.</exception>
     public async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
     {
+        RequireSamePackage(parsed);
         var sink = SinkOf(parsed, error);
         DiagnosticSink.Current = sink;
         int exitCode = await command();
@@ -68,6 +77,23 @@ internal sealed class DiagnosticOptions
         }
 
         return exitCode;
+    }
+
+    /// <summary>A package that states no version is known by the two options with which it follows a command.</summary>
+    private void RequireSamePackage(ParseResult parsed)
+    {
+        if (parsed.Action is { ClearsParseErrors: true })
+        {
+            return;
+        }
+
+        string? stated = parsed.GetValue(_packageProtocol);
+        bool isFollowed = parsed.Tokens.Any(token => token.Value == Commands.SharedOptions.WithTextFlag);
+        bool isPackage = stated is not null || (isFollowed && parsed.GetValue(_format) == DiagnosticFormat.Json);
+        if (isPackage && VersionHeader.Mismatch(stated, "the Python or R package", "the program") is { } mismatch)
+        {
+            throw new CliException(mismatch);
+        }
     }
 
     private DiagnosticSink SinkOf(ParseResult parsed, TextWriter error)

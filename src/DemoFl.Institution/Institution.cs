@@ -111,7 +111,7 @@ public sealed class Institution : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for the commit behind an announced success. An older coordinator logs none for a skipped evaluation.</summary>
+    /// <summary>Waits for the commit behind an announced success. Without a majority, none comes for the evaluation.</summary>
     private async Task<(bool Succeeded, string Reason)> ConfirmAsync((bool Succeeded, string Reason) announced, CancellationToken ending)
     {
         var completion = _parts.Completion;
@@ -127,7 +127,7 @@ public sealed class Institution : IAsyncDisposable
         return completion.Outcome.IsCompleted ? await completion.Outcome : announced;
     }
 
-    /// <summary>The news of a failed query can overtake the commit that discards its sums. An older coordinator logs none.</summary>
+    /// <summary>The news of a failed query can overtake the commit that discards its sums.</summary>
     private async Task AwaitRewindAsync(CancellationToken ending)
     {
         long began = _parts.Clock.GetTimestamp();

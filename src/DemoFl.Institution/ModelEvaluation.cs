@@ -69,7 +69,7 @@ internal sealed class ModelEvaluation(Job job, ModelSnapshot start, ModelShelf m
             return (current.Round, current.Model, options?.Scored(own) ?? own);
         }
 
-        // A coordinator before version 0.3 stores no history.
+        // A commit need not have a history.
         var round = result.History?.MeasuredRound ?? (job.Model is null ? _previous.Round : current.Round);
         var model = round == current.Round ? current.Model
             : round == default && result.History is not null ? start

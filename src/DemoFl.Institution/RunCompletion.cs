@@ -21,7 +21,7 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
     /// <summary>Completes when the run is over and its last state is stored here.</summary>
     public Task<(bool Succeeded, string Reason)> Outcome => _outcome.Task;
 
-    /// <summary>Completes when the log has that end, too. A coordinator before version 0.3 logs none.</summary>
+    /// <summary>Completes when the log has that end, too.</summary>
     public Task Logged => _logged.Task;
 
     /// <summary>Completes when this institution has the final model and only its evaluation is outstanding.</summary>
@@ -94,7 +94,7 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         }
     }
 
-    /// <summary>Finds the end of plain training without a logged end, because the coordinator may be of an earlier release.</summary>
+    /// <summary>Finds the end of plain training from its last commit, because a logged end needs one more majority.</summary>
     private void FollowSchedule(RoundResult result, int committedRounds)
     {
         var judged = result.Judged ?? Judgement.OfParties(result.Totals);

@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Ledger;
 
-// The terms of versions 3 to 5. A ledger is written in the lowest version that holds its terms, so that earlier parties can take part.
+// The terms of versions 3 to 5. A ledger is written in the lowest version that holds its terms, so that its hash never changes.
 public sealed partial record LedgerTerms
 {
     private const int ExtendedVersion = 3,
@@ -169,7 +169,7 @@ public sealed partial record LedgerTerms
             {
                 RateSchedule = LearningRateSchedule.Parse((string)json["learningRateSchedule"]!)
                     ?? throw new InvalidDataException(
-                        $"its lr-schedule is '{json["learningRateSchedule"]}', which this program does not know; a later release may"
+                        $"its lr-schedule is '{json["learningRateSchedule"]}', which this program does not know; a newer one may"
                     ),
                 L2Penalty = (double)json["l2Penalty"]!,
                 BoundedColumns = ReadBoundedColumns(json),

@@ -92,7 +92,7 @@ public sealed partial record LedgerTerms
     }
 
     /// <summary>Parses the terms.</summary>
-    /// <exception cref="InvalidDataException">The JSON is malformed or from a later release.</exception>
+    /// <exception cref="InvalidDataException">The JSON is malformed, or has unknown terms.</exception>
     public static LedgerTerms Read(ReadOnlySpan<byte> bytes)
     {
         try
@@ -116,11 +116,11 @@ public sealed partial record LedgerTerms
                 Epsilon = (double)json["epsilon"]!,
                 Rule = LedgerRule.Parse((string)json["rule"]!)
                     ?? throw new InvalidDataException(
-                        $"its aggregation rule is '{json["rule"]}', which this program does not know; a later release may"
+                        $"its aggregation rule is '{json["rule"]}', which this program does not know; a newer one may"
                     ),
                 Writers = WriterRule.Parse((string)json["writers"]!)
                     ?? throw new InvalidDataException(
-                        $"its writers are '{json["writers"]}', which this program does not know; a later release may"
+                        $"its writers are '{json["writers"]}', which this program does not know; a newer one may"
                     ),
                 HasPseudonyms = (bool)json["pseudonyms"]!,
                 Holders =

@@ -2,7 +2,7 @@ namespace DemoFl.Storage;
 
 /// <summary>
 /// Tells an argument that came from a user's file or option from one that came from a bug. This is a mark and not a derived exception,
-/// because released APIs throw exactly <see cref="ArgumentException"/>. It is here because every project that reads input references this.
+/// because public APIs throw exactly <see cref="ArgumentException"/>. It is here because every project that reads input references this.
 /// </summary>
 internal static class UserInput
 {

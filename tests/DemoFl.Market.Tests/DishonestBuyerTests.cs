@@ -14,12 +14,10 @@ public sealed class DishonestBuyerTests(MarketKey made) : IClassFixture<MarketKe
         LeftOut: 0
     );
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Residuals_UnderACraftedKey_RevealAColumnOnlyUnderTheOldRules(bool isLegacy)
+    [Fact]
+    public async Task Residuals_UnderACraftedKey_RevealNoColumn()
     {
-        using var sale = await OpenAsync(CraftedKey.Key, Rows, isLegacy);
+        using var sale = await OpenAsync(CraftedKey.Key, Rows);
         await sale.RunAsync();
         bool[] column = [.. Rows.Rows.Select(row => row[1] == 1)];
 
@@ -31,7 +29,7 @@ public sealed class DishonestBuyerTests(MarketKey made) : IClassFixture<MarketKe
             return prints.Select(print => print == prints[0]).SequenceEqual(column);
         }
 
-        Assert.Equal(isLegacy, IsRead() || IsRead());
+        Assert.False(IsRead() || IsRead());
     }
 
     [Fact]
@@ -47,7 +45,7 @@ public sealed class DishonestBuyerTests(MarketKey made) : IClassFixture<MarketKe
             var errors = (ErrorsAnswer)await sale.AskAsync(validator, new ErrorsQuestion("a", sale.Progress.Sold[0]), default);
             var complete = new CompleteQuestion("a", errors.Signature, [.. errors.Values.Select(_ => BigInteger.One)]);
             var correction = (CompleteAnswer)await sale.AskAsync(validator, complete, default);
-            var train = new TrainQuestion(new Dictionary<int, SealedModel> { [0] = sale.Buyer.Start() });
+            var train = new TrainQuestion(new Dictionary<int, SealedModel> { [0] = new ModelLineage(sale.Sale).Start });
             var checkpoint = (TrainAnswer)await sale.AskAsync(trainer, train, default);
             samples.Add([errors.Values[0], correction.Missing, checkpoint.Models[0].Weights[0], sale.Sale.Key.Encrypt(0)]);
         }
@@ -88,6 +86,6 @@ public sealed class DishonestBuyerTests(MarketKey made) : IClassFixture<MarketKe
         Assert.Equal(0, sale.Progress.Steps);
     }
 
-    private static Task<TriedSale> OpenAsync(PaillierKey key, PreparedRows rows, bool isLegacy = false) =>
-        TriedSale.OpenAsync(key, DiabetesOwners.Request(Columns, steps: 1) with { IsLegacy = isLegacy }, rows, rows, rows);
+    private static Task<TriedSale> OpenAsync(PaillierKey key, PreparedRows rows) =>
+        TriedSale.OpenAsync(key, DiabetesOwners.Request(Columns, steps: 1), rows, rows, rows);
 }

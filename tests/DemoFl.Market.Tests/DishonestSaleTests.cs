@@ -10,13 +10,10 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     private static readonly PreparedRows[] Rows = [.. DiabetesOwners.Deal(Columns, owners: 3, seed: 1).Select(r => r.Sample(22, seed: 1))];
 
     [Fact]
-    public async Task Validator_WeightsLongerThanItsMasks_LeaksOnlyUnderTheOldRules()
+    public async Task Validator_WeightsLongerThanItsMasks_AreRefused()
     {
-        using TriedSale old = await OpenAsync(isLegacy: true),
-            sale = await OpenAsync();
+        using var sale = await OpenAsync();
         var probe = new SealedModel(0, [1, 1 + (made.Key.Public.N << 200)]);
-        var leaked = (ErrorsAnswer)await AskValidatorAsync(old, new ErrorsQuestion("a", probe));
-        Assert.Equal(Rows[^1].Rows[0][1], Math.ScaleB((double)made.Key.Open(leaked.Values[0]), -200 - RegressionOrder.RowBits), 1e-6);
 
         var steps = new List<AttestQuestion>();
         sale.Overhear = (_, question) =>
@@ -142,6 +139,6 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     private static Task<SaleAnswer> AskValidatorAsync(TriedSale sale, SaleQuestion question) =>
         sale.AskAsync(sale.Sale.Terms.Validators[0], question, default);
 
-    private Task<TriedSale> OpenAsync(bool isLegacy = false) =>
-        TriedSale.OpenAsync(made.Key, DiabetesOwners.Request(Columns, steps: 2) with { IsLegacy = isLegacy }, Rows);
+    private Task<TriedSale> OpenAsync() =>
+        TriedSale.OpenAsync(made.Key, DiabetesOwners.Request(Columns, steps: 2), Rows);
 }

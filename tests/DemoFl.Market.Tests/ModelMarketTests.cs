@@ -2,6 +2,7 @@ using System.Numerics;
 
 namespace DemoFl.Market.Tests;
 
+/// <summary>The first contract, which still holds the money of stored sales.</summary>
 public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
 {
     private static readonly BigInteger Unit = BigInteger.Pow(10, 18);
@@ -49,41 +50,6 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         _chain.Dispose();
     }
 
-    /// <summary>The reference payout of DeltaML's contract.</summary>
-    [Fact]
-    public async Task Finish_ByTheRuleOf2019_PaysWhatThatContractPaid()
-    {
-        await FinishAsync(await StartedAsync(isLegacy: true), 1000, 500, [508, 498]);
-        await OwedAsync([0.8575, 0.875, 1, 0.5, 1.7675], _trainers[0], _trainers[1], _validators[0], _aggregator, _buyer);
-    }
-
-    [Fact]
-    public async Task Finish_PaysByLeaveOneOutContribution()
-    {
-        BigInteger model = await StartedAsync();
-
-        // Leaving out a trainer raises the error by 300 and 100. Training halved the error, so half of 3.5 units is earned.
-        await FinishAsync(model, 1000, 500, [800, 600]);
-        await OwedAsync([1.3125, 0.4375, 1, 0.5, 1.75], _trainers[0], _trainers[1], _validators[0], _aggregator, _buyer);
-        Assert.Equal(ModelMarket.Stage.Paid, await _market.StageOfAsync(model, default));
-        Assert.Equal(1.75 * (double)Unit, (double)await _market.EarnedAsync(model, _buyer.Account, default));
-        Assert.Equal(0.4375 * (double)Unit, (double)await _market.EarnedAsync(model, _trainers[1].Account, default));
-    }
-
-    [Fact]
-    public async Task Finish_WhoseDataMakeTheModelWorse_EarnsNothing()
-    {
-        await FinishAsync(await StartedAsync(), 1000, 500, [450, 600]);
-        await OwedAsync([0, 1.75], _trainers);
-    }
-
-    [Fact]
-    public async Task Finish_ModelThatIsNotGoodEnough_GoesBackButForChecking()
-    {
-        await FinishAsync(await StartedAsync(largestError: 499), 1000, 500, [800, 600]);
-        await OwedAsync([0, 0, 1, 0.5, 3.5], _trainers[0], _trainers[1], _validators[0], _aggregator, _buyer);
-    }
-
     [Fact]
     public async Task Fetch_WhatIsOwed_MovesItOnce()
     {
@@ -122,18 +88,6 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Finish_BeforeAllSayTheSame_PaysNobody()
-    {
-        BigInteger model = await StartedAsync();
-        await _market.FinishAsync(_aggregator, model, 1000, 400, [800, 600], default);
-        await _market.FinishAsync(_validators[0], model, 1000, 500, [800, 600], default);
-        Assert.Equal(ModelMarket.Stage.Training, await _market.StageOfAsync(model, default));
-        Assert.Equal(BigInteger.Zero, await _market.OwedToAsync(_aggregator.Account, default));
-        await _market.FinishAsync(_aggregator, model, 1000, 500, [800, 600], default);
-        Assert.Equal(ModelMarket.Stage.Paid, await _market.StageOfAsync(model, default));
-    }
-
-    [Fact]
     public async Task GiveBack_AfterTheDeadline_ReturnsEverything()
     {
         BigInteger model = await StartedAsync();
@@ -144,53 +98,6 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         await RefusedAsync("There is nothing to give back.", () => _market.GiveBackAsync(_buyer, model, default));
     }
 
-    [Fact]
-    public async Task Accept_OtherTermsOrUninvited_IsRefused()
-    {
-        var offer = Offer();
-        BigInteger model = await _market.OrderAsync(_buyer, Unit, offer, default);
-        await RefusedAsync("Only owners who were asked can accept.", () =>
-            _market.AcceptAsync(_stranger, model, offer.Terms, offer.Terms, default)
-        );
-        await RefusedAsync("The terms are others.", () => _market.AcceptAsync(_trainers[0], model, new byte[32], offer.Terms, default));
-        await _market.AcceptAsync(_trainers[0], model, offer.Terms, offer.Terms, default);
-        await RefusedAsync("Data are named once.", () => _market.AcceptAsync(_trainers[0], model, offer.Terms, offer.Terms, default));
-        Assert.Equal(offer.Terms.ToArray(), await _market.DataOfAsync(model, _trainers[0].Account, default));
-        await _market.GiveBackAsync(_buyer, model, default);
-        Assert.Equal(Unit, await _market.OwedToAsync(_buyer.Account, default));
-    }
-
-    /// <summary>Ordering is idempotent, so a buyer can safely retry.</summary>
-    [Fact]
-    public async Task Order_Twice_IsPaidOnce()
-    {
-        var offer = Offer();
-        BigInteger model = await _market.OrderAsync(_buyer, Unit, offer, default);
-        Assert.Equal(model, await _market.OrderAsync(_buyer, Unit, offer, default));
-        Assert.Equal(9 * Unit, await _chain.BalanceOfAsync(_buyer.Account, default));
-        var paid = await _market.OfferOfAsync(model, default);
-        Assert.Equal((_buyer.Account, _aggregator.Account, Unit, offer.Deadline), (paid.Buyer, paid.Aggregator, paid.Money, paid.Deadline));
-        Assert.Equal(offer.Terms.ToArray(), paid.Terms.ToArray());
-    }
-
-    [Fact]
-    public async Task Order_WithTwoRolesForOne_IsRefused()
-    {
-        await RefusedAsync("Each owner has one role.", () =>
-            _market.OrderAsync(_buyer, Unit, Offer() with { Validators = [_trainers[0].Account] }, default)
-        );
-        await RefusedAsync("An owner cannot be the buyer or the aggregator.", () =>
-            _market.OrderAsync(_buyer, Unit, Offer() with { Validators = [_buyer.Account] }, default)
-        );
-        await RefusedAsync("A buyer cannot be the aggregator.", () =>
-            _market.OrderAsync(_buyer, Unit, Offer() with { Aggregator = _buyer.Account }, default)
-        );
-        await RefusedAsync("The parts are more than the whole.", () =>
-            _market.OrderAsync(_buyer, Unit, Offer() with { ValidatorsPart = 9001 }, default)
-        );
-        Assert.Equal(10 * Unit, await _chain.BalanceOfAsync(_buyer.Account, default));
-    }
-
     /// <summary>
     /// Any call sequence conserves money and keeps the contract solvent. <c>scripts/bench --only market</c> runs 10,000 sequences.
     /// </summary>
@@ -199,9 +106,7 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
     [InlineData(2)]
     public async Task Market_AnySequenceOfCalls_ConservesMoney(int seed)
     {
-        var calls = new RandomCalls(seed, _market, _buyer, _aggregator, _stranger, _trainers, _validators, () =>
-            Offer(isLegacy: seed % 2 == 0)
-        );
+        var calls = new RandomCalls(seed, _market, _buyer, _aggregator, _stranger, _trainers, _validators, Offer);
         bool IsEnough() => calls.Refused > 100 && calls.Paid > 0;
         for (int sequence = 0; sequence < 12 && (Effort.IsExhaustive || !IsEnough()); sequence++)
         {
@@ -214,7 +119,7 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
     private static async Task RefusedAsync(string reason, Func<Task> call) =>
         Assert.Equal(reason, (await Assert.ThrowsAsync<ContractRefusalException>(call)).Message);
 
-    private ModelOffer Offer(bool isLegacy = false, BigInteger? largestError = null) =>
+    private ModelOffer Offer() =>
         new(
             System.Security.Cryptography.SHA256.HashData(BitConverter.GetBytes(++_orders)),
             _aggregator.Account,
@@ -223,13 +128,12 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
             2000,
             1000,
             _clock.Now + TimeSpan.FromDays(1),
-            largestError ?? Any,
-            isLegacy
+            Any
         );
 
-    private async Task<BigInteger> StartedAsync(bool isLegacy = false, BigInteger? largestError = null)
+    private async Task<BigInteger> StartedAsync()
     {
-        var offer = Offer(isLegacy, largestError);
+        var offer = Offer();
         BigInteger model = await _market.OrderAsync(_buyer, 5 * Unit, offer, default);
         foreach (var owner in _trainers.Concat(_validators))
         {
@@ -245,12 +149,6 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         {
             await _market.FinishAsync(who, model, first, last, others, default);
         }
-    }
-
-    private async Task OwedAsync(double[] units, params Wallet[] who)
-    {
-        var owed = await Task.WhenAll(who.Select(w => _market.OwedToAsync(w.Account, default)));
-        Assert.Equal(units, owed.Select(o => (double)o / (double)Unit));
     }
 
     private sealed class StoppedClock : TimeProvider

@@ -28,11 +28,11 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
     public void Train_WithMomentum_GivesWhatPlainTrainingGivesAndComesNearer()
     {
         var tables = Enumerable.Range(0, Owners).Select(Table).ToArray();
-        var order = RegressionOrder.Of(4, 60, rowSize: 5.2, labelSize: 10);
+        var order = RegressionOrder.WithRamp(4, 60, rowSize: 5.2, labelSize: 10);
         double[] plain = Plain(tables, order),
             sealedOnes = Train(tables, order, out _);
         Assert.All(plain.Zip(sealedOnes), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
-        double without = Error(tables, Plain(tables, order with { Momentum = 0 }));
+        double without = Error(tables, Plain(tables, order with { RampsMomentum = false }));
         Assert.True(Error(tables, plain) < 0.9 * without, $"{Error(tables, plain)} with momentum, {without} without.");
     }
 
@@ -130,7 +130,8 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
         for (int i = 0; i < order.Steps; i++)
         {
             var last = model;
-            model = SealedModel.Add(_key.Public, [.. owners.Select(o => o.Answer(last))]).GoOn(_key.Public, last, before, order.Momentum);
+            var sum = SealedModel.Add(_key.Public, [.. owners.Select(o => o.Answer(last))]);
+            model = sum.GoOn(_key.Public, last, before, order.MomentumAfter(i));
             before = last;
         }
 
@@ -155,7 +156,7 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
             }
 
             (weights, before) = (
-                [.. weights.Select((w, j) => w - (order.StepLength * gradient[j]) + (order.Momentum * (w - before[j])))],
+                [.. weights.Select((w, j) => w - (order.StepLength * gradient[j]) + (order.MomentumAfter(i) * (w - before[j])))],
                 weights
             );
         }

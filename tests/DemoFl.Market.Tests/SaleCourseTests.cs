@@ -25,26 +25,17 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
         Assert.Equal(TriedSale.Money, all.Aggregate((a, b) => a + b));
     }
 
-    /// <summary>The flaw of the 2019 rule: shuffled labels earn more than half as much as good data.</summary>
-    [Fact]
-    public async Task Run_ByTheRuleOf2019_PaysForDisorder()
-    {
-        using var sale = await OpenAsync([.. Scrambled(1)[..^1], Scrambled(1)[^1].Sample(30, seed: 1)], r => r with { IsLegacy = true });
-        await sale.RunAsync();
-        double[] pay = await sale.PayAsync();
-        Assert.True(pay[1] * 2 > pay[0], string.Join(", ", pay));
-    }
-
     /// <summary>The published error is that of the decrypted model on the validators' rows.</summary>
     [Fact]
     public async Task Run_TellsTheErrorOfTheModelThatItSells()
     {
         var all = DiabetesOwners.Columns();
         PreparedRows[] rows = [.. DiabetesOwners.Deal(all, owners: 4, seed: 1).Select(r => r.Sample(40, seed: 1))];
-        using var sale = await OpenAsync(rows, _ => DiabetesOwners.Request(all, steps: 2) with { Checks = 2, RampsMomentum = false });
+        rows[^1] = rows[^1] with { Labels = [.. rows[^1].Labels.Select(label => 0.4 * label)] };
+        using var sale = await OpenAsync(rows, _ => DiabetesOwners.Request(all, steps: 3) with { Checks = 3 });
         var found = await sale.RunAsync();
 
-        // Constant momentum overshoots, so the last checkpoint is not the best.
+        // The validator's labels are smaller than the trainers', so the last checkpoint is not the best.
         Assert.Equal(sale.Progress.Errors.Skip(1).Min(e => e.Error), found.Last);
         Assert.True(found.Last < sale.Progress.Errors[^1].Error, string.Join(", ", sale.Progress.Errors));
         Assert.True(sale.Buyer.IsDelivery(sale.Progress.Sold[0], sale.Progress.Means!));
@@ -204,14 +195,6 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     private Task<TriedSale> OpenShortAsync() =>
         OpenAsync([.. Scrambled(null).Select(rows => rows.Sample(24, seed: 1))], request => request with { Steps = 2 });
 
-    private async Task<TriedSale> OpenAsync(PreparedRows[] rows, Func<ModelRequest, ModelRequest>? change = null)
-    {
-        var sale = await TriedSale.OpenAsync(made.Key, (change ?? (r => r))(DiabetesOwners.Request(Columns, Steps)), rows);
-        if (sale.Sale.Request.IsLegacy)
-        {
-            sale.BeginBy(seed: 1);
-        }
-
-        return sale;
-    }
+    private Task<TriedSale> OpenAsync(PreparedRows[] rows, Func<ModelRequest, ModelRequest> change) =>
+        TriedSale.OpenAsync(made.Key, change(DiabetesOwners.Request(Columns, Steps)), rows);
 }

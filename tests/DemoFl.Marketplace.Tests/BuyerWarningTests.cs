@@ -59,30 +59,6 @@ public sealed class BuyerWarningTests
         }
     }
 
-    [Fact]
-    public async Task Order_WithAnOwnerOfRelease3_KeepsConstantMomentumAndNeedsMoreSteps()
-    {
-        await using var market = await TriedMarket.OpenAsync(clinics: 3);
-        string ramped = await market.OrderAsync(steps: 40, owners: 3);
-        var old = market.Owners.First();
-        await old.Links.Client.ShareAsync(old.Tables.Single().Shown() with { Protocol = 2 }, default);
-        string constant = await market.OrderAsync(steps: 40, owners: 3);
-        await market.Until(market.Buyer, m => m.Sales.Count() == 2);
-
-        Assert.Equal([true, false], new[] { ramped, constant }.Select(sale => market.Buyer.Known(sale).Request.RampsMomentum));
-        Assert.Equal(constant, Assert.Single((await old.Links.Client.SalesAsync(0, default)).SeenWith(protocol: 2).Sales).Id);
-        Assert.Contains("usually need 70", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
-
-        var columns = market.Buyer.Known(ramped).Columns;
-        var current = new OfferedColumns((await market.Buyer.OthersAsync(default)).Select(table => table with { Protocol = 3 }));
-        Assert.False(current.AllowsRamp(columns, market.Buyer.Links.Client.Facts! with { ServerProtocol = 0 }));
-        var oldest = new OfferedColumns((await market.Buyer.OthersAsync(default)).Select(table => table with { Protocol = 0 }));
-        Assert.Equal(
-            [true, false],
-            new[] { current, oldest }.Select(owners => owners.AllowsRamp(columns, market.Buyer.Links.Client.Facts))
-        );
-    }
-
     private static Task SetRulesAsync(Member owner, OwnerRules rules) => owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
 
     private static async Task<string[]> WarningsAsync(TriedMarket market) =>

@@ -98,39 +98,6 @@ public sealed class CatalogueTests : FolderTests
     }
 
     [Fact]
-    public void Consent_OfRelease3ToAColumnThatFloat32CannotResolve_StillMatchesItsRows()
-    {
-        var schema = new TableSchema([new("serial", FieldType.Number), Cost], "cost");
-        var columns = new ModelColumns(schema, new Dictionary<string, Usual> { ["serial"] = new(1e9, 2) });
-        string path = Folder.Write("rows.csv", "serial,cost\n1000000001,1\n1000000060,1\n");
-        byte[] salt = [7];
-        double[]? Committed(double first, double second) =>
-            Release3Rows
-                .CommittedBy(
-                    DataHash.Of(
-                        salt,
-                        new(
-                            [
-                                [1, first],
-                                [1, second],
-                            ],
-                            [1, 1],
-                            0
-                        )
-                    ),
-                    salt,
-                    columns,
-                    own => own.Read(path)
-                )
-                ?.Rows.Select(row => row[1])
-                .ToArray();
-
-        Assert.Equal([0.5, 30], Committed(0.5, 30)!);
-        Assert.Equal([0.0, 32], Committed(0, 32)!);
-        Assert.Null(Committed(0, 30));
-    }
-
-    [Fact]
     public void ModelFile_FractionInAColumnOfIntegers_IsNotReadAsBlank()
     {
         var schema = new TableSchema([Age with { Type = FieldType.Integer }, Cost], "cost");

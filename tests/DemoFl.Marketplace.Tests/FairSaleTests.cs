@@ -5,7 +5,7 @@ using DemoFl.Tables;
 
 namespace DemoFl.Marketplace.Tests;
 
-/// <summary>Guaranteed pay, absent members, checks before payment, and sales with members of release 2.</summary>
+/// <summary>Guaranteed pay, absent members, and checks before payment.</summary>
 public sealed class FairSaleTests
 {
     private const string Heading = "dose,progression";
@@ -113,32 +113,6 @@ public sealed class FairSaleTests
         await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Consents.Count == 4));
         await market.Buyer.BeginAsync(sale, default);
         Assert.Equal(SaleStage.Paid, (await market.EndOfAsync(sale)).Stage);
-    }
-
-    [Fact]
-    public async Task Sale_WithAnOwnerOfRelease2_WarnsAndUsesTheFirstContract()
-    {
-        await using var market = await OpenAsync(3, new OwnerRules { AsksAlways = false });
-        var old = market.Owners.First();
-        var other = market.Owners.Last();
-        await old.Links.Client.ShareAsync(old.Tables.Single().Shown() with { Protocol = 0 }, default);
-        string sale = await market.OrderAsync(2, 3),
-            refunded = await market.OrderAsync(3, 3);
-        await market.AgreeAsync(sale);
-        Assert.Equal((SaleStage.Paid, 1), ((await market.EndOfAsync(sale)).Stage, (int)market.Buyer.Known(sale).Facts.Number));
-
-        // The buyer is known by now, yet a person must see the warning.
-        await other.Owner.ReactAsync(other.Known(refunded), default);
-        var shown = (await new ViewOfMember(other).ReadAsync(0, default)).Requests.Single(r => r.Id == refunded);
-        Assert.Equal((RequestState.Ready, EarlierMembers.Warning), (shown.State, shown.Terms.Warning));
-
-        // A refund is not a sale.
-        await old.AgreeAsync(refunded, default);
-        await market.LeaveAsync(old);
-        await market.AgreeAsync(refunded);
-        await market.Until(market.Buyer, m => m.Known(refunded).Facts.Stage == SaleStage.Ordered);
-        await market.Buyer.Links.Contract.GiveBackAsync(market.Buyer.Links.Wallet, 2, default);
-        Assert.Equal("The order was refunded.", (await market.EndOfAsync(refunded)).Reason);
     }
 
     private static async Task<TriedMarket> OpenAsync(int owners, OwnerRules? rules = null, TimeProvider? clock = null)

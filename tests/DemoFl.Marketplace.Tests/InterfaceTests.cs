@@ -226,6 +226,7 @@ public sealed class InterfaceTests
         Task<HttpResponseMessage> Get(string path, Account of, DateTimeOffset at)
         {
             var request = new HttpRequestMessage(HttpMethod.Get, path);
+            request.Headers.Add(Wire.VersionHeader.Name, Wire.VersionHeader.Value);
             request.Headers.TryAddWithoutValidation("Authorization", SignedCall.HeaderFor(stranger, of, "GET", path, [], at));
             return web.SendAsync(request);
         }
@@ -238,6 +239,7 @@ public sealed class InterfaceTests
             var request = new HttpRequestMessage(method, path)
             {
                 Content = new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } },
+                Headers = { { Wire.VersionHeader.Name, Wire.VersionHeader.Value } },
             };
             request.Headers.TryAddWithoutValidation(
                 "Authorization",

@@ -19,7 +19,7 @@ internal static class AllowedTasks
         };
 
     /// <summary>Creates the handlers for a party's allowed tasks.</summary>
-    /// <param name="allowed">Task names. Unknown ones are ignored, since a policy may name tasks of a later release.</param>
+    /// <param name="allowed">Task names. Unknown ones are ignored.</param>
     /// <param name="named">Task names from the command line, which must be known.</param>
     /// <param name="table">The party's dataset.</param>
     /// <exception cref="CliException">The command line names an unknown task.</exception>

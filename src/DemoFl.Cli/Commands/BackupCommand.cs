@@ -126,7 +126,7 @@ internal static class BackupCommand
         }
         catch (InvalidDataException)
         {
-            // An earlier release has saved a damaged report. The restore is complete, and has named the file.
+            // The backup has a damaged report. The restore is complete, and has named the file.
             return false;
         }
     }

@@ -79,7 +79,7 @@ internal sealed record CallHistory(CallLog Log, LoggedJob Job)
     {
         if (Log.ReadArguments(call) is not { } arguments)
         {
-            yield return $"Call {call.Number} of {call.Function} was logged by release 7, which kept only the description above.";
+            yield return $"Call {call.Number} of {call.Function} was logged with only the description above.";
             yield break;
         }
 

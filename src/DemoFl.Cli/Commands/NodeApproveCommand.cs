@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary><c>demofl node approve</c>: the part of <see cref="ApproveCommand"/> for jobs, under its released name.</summary>
+/// <summary><c>demofl node approve</c>: the part of <see cref="ApproveCommand"/> for jobs.</summary>
 internal sealed class NodeApproveCommand
 {
     private readonly Argument<string?> _id = new("ID")

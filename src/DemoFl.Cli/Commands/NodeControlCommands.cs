@@ -125,7 +125,7 @@ internal sealed class NodeControlCommands
         string[] nodes = Array.FindAll(NodeControls.NodesIn(state), node => name is null || node == name);
         if (nodes is [])
         {
-            throw new CliException($"No such node of this release has run with the state folder {state}. Check --config and --name.");
+            throw new CliException($"No such node has run with the state folder {state}. Check --config and --name.");
         }
 
         if (nodes is not [var only])

@@ -113,9 +113,8 @@ internal sealed class RosterCommand
         catch (RpcException e)
         {
             cancellation.ThrowIfCancellationRequested();
-            string reason = e.StatusCode == StatusCode.Unimplemented ? "It is of an earlier release; upgrade it." : e.Status.Detail;
-            return e.StatusCode is StatusCode.Unimplemented or StatusCode.InvalidArgument or StatusCode.ResourceExhausted
-                ? new CliException($"{server.Address} refuses the roster. {TextTable.Printable(reason)}", ExitCode.Refused, e)
+            return e.StatusCode is StatusCode.InvalidArgument or StatusCode.ResourceExhausted
+                ? new CliException($"{server.Address} refuses the roster. {TextTable.Printable(e.Status.Detail)}", ExitCode.Refused, e)
                 : ServerContact.Explained(e, server.Address, server);
         }
     }

@@ -10,6 +10,8 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Options that several commands have; each command gets instances of its own.</summary>
 internal static class SharedOptions
 {
+    public const string WithTextFlag = "--with-text";
+
     private static readonly Uri Default = new("http://127.0.0.1:7070");
 
     public static Argument<FileInfo?> JobFile()
@@ -120,7 +122,7 @@ internal static class SharedOptions
         Description = "Minimum level of log messages on standard error.", DefaultValueFactory = _ => LogLevel.Warning,
     };
 
-    public static Option<bool> WithText() => new("--with-text")
+    public static Option<bool> WithText() => new(WithTextFlag)
     {
         Description = "With --json: add each event's line for people, as the field text. For use by a parent process.", Hidden = true,
     };

@@ -51,7 +51,7 @@ internal static class RecordText
         (_, var plain) => plain ? "unmasked update" : "masked vector",
     };
 
-    /// <summary>A ledger's gradient and an earlier release's vector have their own hash.</summary>
+    /// <summary>A line has either the vector's own hash, as for a ledger's gradient, or that of its input.</summary>
     private static string HashOf(RecordLine vector) =>
         vector.Text(LogField.Sha256) is not "" and var own ? $"SHA-256 {own}" : $"for the input {Short(vector, LogField.Input)}";
 

@@ -44,7 +44,7 @@ internal sealed record SentAnswers(string Run, string Kind, bool IsMasked, long 
         };
 }
 
-/// <summary>A job as its server described it when the node joined. The log of an earlier release has only the run.</summary>
+/// <summary>A job as its server described it when the node joined. A stored line may have only the run.</summary>
 /// <param name="Run">The run id.</param>
 /// <param name="Number">The number in a service's queue; 0 elsewhere.</param>
 /// <param name="Name">The job's name, or empty.</param>

@@ -49,8 +49,8 @@ internal static class CodeRequest
     }
 
     /// <summary>
-    /// Each kind of isolation has a request of its own, so that a job in one runtime does not undo the approval of a job in another. The
-    /// two of release 7 keep their terms.
+    /// Each kind of isolation has a request of its own, so that a job in one runtime does not undo the approval of a job in another.
+    /// The terms of the two usual kinds are the hash alone.
     /// </summary>
     private static string TermsOf(CodeArchive code, CodeSettings runtime) =>
         runtime is { Isolation: nameof(SandboxKind.Bubblewrap) } or { Isolation: nameof(SandboxKind.None), Name: "" }

@@ -20,7 +20,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
     public JobMaker Admit(JobOffer offer, Func<OwnerTableSource?> sitePlace)
     {
         var request = FunctionsRequest.Find(offer.Terms.Plan)
-            ?? throw Refusal("the job is invalid, or of a later release; upgrade the node");
+            ?? throw Refusal("the job is invalid");
         RequireAcceptable(offer, request);
         return idle =>
         {

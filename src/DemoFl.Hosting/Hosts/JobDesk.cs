@@ -1,4 +1,3 @@
-using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
@@ -23,8 +22,7 @@ internal sealed class JobDesk : IJobDesk
     private static ParsedJob Parse(IReadOnlyDictionary<string, string> settings, Func<IReadOnlyDictionary<string, string>, JobValues> read)
     {
         var values = Refusing(settings, () => read(settings));
-        var used = LaterKeys.WithoutUnused(values.Texts);
-        return new ParsedJob(used, ServerResources, Make) { ReleasedSettings = ReleasedKeys.TextsOf(values) };
+        return new ParsedJob(values.Texts.ToDictionary(), ServerResources, Make);
 
         (string Key, string? Path)[] ServerResources() => Refusing(settings, () => values.Task.ServerResources(values).ToArray());
 
@@ -72,7 +70,7 @@ internal sealed class JobDesk : IJobDesk
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            // A job of another release is still listed.
+            // A job whose settings cannot be read is still listed.
             return null;
         }
     }
@@ -86,7 +84,7 @@ internal sealed class JobDesk : IJobDesk
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            // A job of another release, or a damaged one, must not fail the others.
+            // A job whose settings cannot be read must not fail the others.
             return null;
         }
     }

@@ -24,7 +24,7 @@ internal static class PublishedRosters
         {
             throw new CliException(
                 $"A server has roster version {newest}, which this folder lacks, and cannot send it. "
-                    + $"Upgrade the server, or copy the file in its folder run/rosters over {organiser.RosterPath} "
+                    + $"Copy the file in its folder run/rosters over {organiser.RosterPath} "
                     + "and review the changes with --dry-run."
             );
         }

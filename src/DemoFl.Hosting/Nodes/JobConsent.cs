@@ -42,7 +42,7 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
             return null;
         }
 
-        var plan = StudyPlan.Find(job.Terms.Plan) ?? throw Refusal("the plan is invalid, or of a later release; upgrade the node");
+        var plan = StudyPlan.Find(job.Terms.Plan) ?? throw Refusal("the plan is invalid");
         string[] allowed = [.. host.Owner.Subjects.Union(host.Allowed)];
         string? other = allowed.Contains(StudyPlan.Name) ? null : plan.Tasks.Except(allowed).FirstOrDefault();
 
@@ -144,7 +144,6 @@ internal sealed class JobConsent(NodeHost host, string name, PartyProjects proje
         Storing(() =>
         {
             store.Keep(code);
-            store.MarkAsked(request);
             RequireApproved(job, ApprovalPlace.Of(store with { Arrived = Notify }), request, isOutdated: () => false);
 
             void Notify(OwnerRequest asked) => host.Owner.Notifier?.Call(asked.Id, asked.Kind, asked.Title, asked.Author, store.Data);

@@ -43,12 +43,6 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     public JobData Open(JobOffer offer)
     {
         using var samePolicy = host.Owner.Gate.EnterScope();
-        if (KeepsModels && !offer.HasStandBy)
-        {
-            const string Text = "this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.";
-            DiagnosticSink.Report(NodeCodes.FinalModelNotSent.Of(Text));
-        }
-
         var dataset = DatasetOf(offer);
         var lastWriteAtOpening = dataset.LastWrite();
         Consent.Projects.Reopen(offer);
@@ -66,12 +60,6 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var keptLog = host.KeepsBook ? log : null;
         var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
-        if (view.Project is not null)
-        {
-            // The rounds of release 2 would not be counted.
-            handlers = handlers.Where(handler => Declarations.Find(handler.Key)?.Protection != Protection.Release2).ToDictionary();
-        }
-
         var rules = host.Owner.RulesOf(_name);
         SpendingRule? spending = null;
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
@@ -82,7 +70,6 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             IsQueued = code?.IsQueued,
             BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
-            AcceptsUnsignedCode = () => code is CodeRun training && UnsignedCode.IsAccepted(Policy, training),
             CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
             HasCodeOf = later => OpenCode(later) == code,
         };

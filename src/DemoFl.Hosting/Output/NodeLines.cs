@@ -11,7 +11,7 @@ internal sealed class NodeLines(TextWriter output) : INodeObserver
     public static string Of(string node, NodeEvent happened) => $"{node}: {happened switch
     {
         NodeEvent.SlotTaken m => $"holds slot {m.Slot} in term {m.Term}",
-        NodeEvent.KeysEstablished m => $"has keys with all leaders of term {m.Term}{(m.Classical.IsEmpty ? "" : $", from P-256 alone with slot {string.Join(", ", m.Classical)}: earlier releases know no ML-KEM")}",
+        NodeEvent.KeysEstablished m => $"has keys with all leaders of term {m.Term}",
         NodeEvent.RoundJoined m => $"round {m.Round}: computing",
         NodeEvent.Declined m => $"round {m.Round}: sits out: {m.Reason}",
         NodeEvent.LeaderReplaced m => $"round {m.Round}: slot {m.Slot} has a new leader in term {m.Term}",

@@ -76,24 +76,13 @@ internal static class PolicySettings
             Delivery.Names,
             (p, v) => p with { Layouts = v }
         ),
-        PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM) of each node that shares keys", (p, b) =>
-            p with
-            {
-                HybridKeys = b,
-            }
-        ),
+        PolicySetting.Truth("hybrid-keys", "has no effect, because key agreement is always post-quantum (ML-KEM)", (p, _) => p),
         PolicySetting.Truth(
             "fixed-parties",
             "accept training only with on-party-lost wait or an epsilon, and ask about changed sites",
             (p, b) => p with { FixedParties = b }
         ),
-        PolicySetting.Truth(
-            "signed-code",
-            "answer with a job's training code only if the round signs its terms, which nodes and servers of 0.7.0 or earlier prevent; "
-                + "with false, a dishonest server could give the other sites other code, and so read this site's update. "
-                + "If unset, only code that was approved under such a release is exempt, with a warning",
-            (p, b) => p with { SignedCode = b }
-        ),
+        PolicySetting.Truth("signed-code", "has no effect, because a round must always sign the terms of its training code", (p, _) => p),
         PolicySetting.Integer("min-leaders", 1, 15, "minimum number of leaders", (p, n) => p with { MinLeaders = (int)n }),
         PolicySetting.Integer("min-k", 1, 65_536, "lowest accepted k-min, the minimum number of parties per sum", (p, n) =>
             p with

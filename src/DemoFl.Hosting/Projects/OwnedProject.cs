@@ -23,7 +23,7 @@ internal sealed record OwnedProject(Approvals Approvals, OwnerRequest Request, P
 
     private string Book => Path.ChangeExtension(Approvals.Folder, extension: null);
 
-    /// <summary>Null unless the request is for a project that this release understands.</summary>
+    /// <summary>Null unless the request is for a project whose terms can be read.</summary>
     public static OwnedProject? Of(Approvals approvals, OwnerRequest? request) =>
         request is { Kind: RequestKind.Project } && ProjectTerms.Find(request.Terms) is { } terms ? new(approvals, request, terms) : null;
 

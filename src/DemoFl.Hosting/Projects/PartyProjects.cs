@@ -50,7 +50,7 @@ internal sealed class PartyProjects(NodeHost host, DatasetCatalog datasets, int 
             return offer.Declaration == ProjectDeclaration.Proposal ? throw Refusal("the proposal has no terms") : null;
         }
 
-        var terms = ProjectTerms.Find(offer.Project) ?? throw Refusal("the project is invalid, or of a later release; upgrade the node");
+        var terms = ProjectTerms.Find(offer.Project) ?? throw Refusal("the project is invalid");
         return host.KeepsBook
             ? new ProjectConsent(terms, () => placeOf(offer), offer.Run, Clock)
             : throw Refusal("it keeps no disclosure log, in which a project's use is counted");

@@ -8,7 +8,7 @@ namespace DemoFl.Hosting.Projects;
 /// <param name="Terms">The terms as they were proposed.</param>
 internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
 {
-    /// <summary>The projects that the caller may see, oldest first, without those of a later release.</summary>
+    /// <summary>The projects that the caller may see, oldest first, without those whose terms cannot be read.</summary>
     public static async Task<ServiceProject[]> ListAsync(JobClient client) => In((await client.ProjectsAsync(name: "")).Projects);
 
     /// <summary>The newest project of a name, or the one that the job of a number has proposed.</summary>

@@ -19,7 +19,7 @@ internal sealed class JobBundle
         {
             Name = name,
             Request = $"{Guid.NewGuid():N}",
-            Settings = { Release2Submission.SettingsOf(SubmittedExpressions.Apply(StartDefaults.Apply(values))) },
+            Settings = { SubmittedExpressions.Apply(StartDefaults.Apply(values)).Given.ToDictionary() },
         };
         if (ProjectKeys.TermsOf(values) is { } project)
         {
@@ -66,8 +66,7 @@ internal sealed class JobBundle
         return !tensors.ToHashSet().SetEquals(start.Layout.Tensors);
     }
 
-    /// <summary>Uploads the job; returns null if the server's release takes no uploads.</summary>
-    public async Task<JobEntry?> UploadAsync(V1.Jobs.JobsClient jobs, CallOptions options)
+    public async Task<JobEntry> UploadAsync(V1.Jobs.JobsClient jobs, CallOptions options)
     {
         using var call = jobs.Upload(options);
         try
@@ -90,14 +89,7 @@ internal sealed class JobBundle
             // The server has ended the call, and its response says why.
         }
 
-        try
-        {
-            return await call.ResponseAsync;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            return null;
-        }
+        return await call.ResponseAsync;
     }
 
     private static void CheckReadable(JobInput input, string path, JobValues values)

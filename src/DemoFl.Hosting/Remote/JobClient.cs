@@ -36,41 +36,20 @@ internal sealed class JobClient(
     private readonly Stopwatch _outage = new();
     private bool _hasContact;
 
-    public async Task<JobEntry> SubmitAsync(JobValues values, string name)
-    {
-        var bundle = new JobBundle(values, name);
-        if (await RepeatAsync(bundle.UploadAsync) is { } uploaded)
-        {
-            return uploaded;
-        }
-
-        var job = await OnceAsync((jobs, options) => jobs.SubmitAsync(bundle.Submission, options).ResponseAsync);
-        if (bundle.Submission.Inputs.Count > 0)
-        {
-            DiagnosticSink.Report(
-                ServerCodes.NoUploads.Of("the server's release takes no uploads. It reads the job's files from its own disk.")
-            );
-        }
-
-        return job;
-    }
+    public Task<JobEntry> SubmitAsync(JobValues values, string name) => RepeatAsync(new JobBundle(values, name).UploadAsync);
 
     /// <summary>Stops a job, and waits a while for its orderly end.</summary>
     public Task<JobEntry> StopAsync(uint number) =>
         OnceAsync((jobs, options) => StopAsync(jobs, new JobNumber { Number = number }, options));
 
     public Task<JobEntry> RetryAsync(uint number) =>
-        OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
+        OnceAsync((jobs, options) => jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync);
 
     public Task<JobEntry> ResumeAsync(uint number) =>
-        OnceAsync(
-            (jobs, options) => RecentAsync(jobs, options, jobs.ResumeAsync(new JobNumber { Number = number }, options).ResponseAsync)
-        );
+        OnceAsync((jobs, options) => jobs.ResumeAsync(new JobNumber { Number = number }, options).ResponseAsync);
 
     public Task<JobEntry> DeleteAsync(uint number) =>
-        OnceAsync(
-            (jobs, options) => RecentAsync(jobs, options, jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync)
-        );
+        OnceAsync((jobs, options) => jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync);
 
     public Task<JobEntry> ShowAsync(uint number) => RepeatAsync((jobs, options) => ShowAsync(jobs, options, number));
 
@@ -96,18 +75,9 @@ internal sealed class JobClient(
             {
                 using var call = jobs.Projects(new ProjectsRequest { Name = name }, options);
                 List<ProjectEntry> entries = [];
-                try
+                while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
                 {
-                    while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
-                    {
-                        entries.Add(call.ResponseStream.Current);
-                    }
-                }
-                catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-                {
-                    // A server without a queue fails here, with its own message.
-                    await jobs.ListAsync(new JobListRequest(), options);
-                    throw new CliException("The server's release has no projects. Upgrade it.", ExitCode.Refused, e);
+                    entries.Add(call.ResponseStream.Current);
                 }
 
                 return (entries.FirstOrDefault()?.Caller ?? "", entries.Skip(1).ToArray());
@@ -141,7 +111,7 @@ internal sealed class JobClient(
                 _hasContact = true;
                 seen.Rewind();
                 (RunLine Event, string Line)? end = null;
-                using var call = jobs.Follow(new JobNumber { Number = number, KeepAlive = true }, options);
+                using var call = jobs.Follow(new JobNumber { Number = number }, options);
                 while (await call.ResponseStream.MoveNext(cancellation))
                 {
                     _outage.Reset();
@@ -172,9 +142,7 @@ internal sealed class JobClient(
         );
     }
 
-    /// <summary>
-    /// One of a job's result files as text; null if it has none of that name, or a server of release 3 withholds it from a viewer.
-    /// </summary>
+    /// <summary>One of a job's result files as text; null if it has none of that name.</summary>
     /// <exception cref="CliException">The file differs from its recorded hash, or is JSON that cannot be parsed.</exception>
     public async Task<string?> ReadAsync(JobEntry job, string name) =>
         job.Results.FirstOrDefault(file => file.Name == name) is not { } listed
@@ -184,17 +152,9 @@ internal sealed class JobClient(
                 {
                     using var content = new MemoryStream();
                     using var call = jobs.Download(new JobDownloadRequest { Number = job.Number, Names = { name } }, options);
-                    try
+                    while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
                     {
-                        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
-                        {
-                            call.ResponseStream.Current.Piece.WriteTo(content);
-                        }
-                    }
-                    catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
-                    {
-                        await notices.WriteLineAsync($"The result is not shown: {TextTable.Printable(e.Status.Detail)}");
-                        return null;
+                        call.ResponseStream.Current.Piece.WriteTo(content);
                     }
 
                     string text = Encoding.UTF8.GetString(content.ToArray());
@@ -216,7 +176,7 @@ internal sealed class JobClient(
                 await NewFolder.FillAsync(folder, async part =>
                 {
                     using var call = jobs.Download(new JobDownloadRequest { Number = number }, options);
-                    while (await RecentAsync(jobs, options, NextAsync()) is { } header)
+                    while (await NextAsync() is { } header)
                     {
                         _hasContact = true;
                         var sent =
@@ -258,7 +218,7 @@ internal sealed class JobClient(
         return job;
     }
 
-    /// <summary>A restore by release 3 hashed the results as found, so a matching hash does not prove this.</summary>
+    /// <summary>A file may have been damaged before it was hashed, so a matching hash does not prove this.</summary>
     private static bool IsJson(string text)
     {
         try
@@ -294,21 +254,6 @@ internal sealed class JobClient(
 
     private static Task<JobEntry> ShowAsync(V1.Jobs.JobsClient jobs, CallOptions options, uint number) =>
         jobs.ShowAsync(new JobNumber { Number = number }, options.WithDeadline(DateTime.UtcNow + TimedStreams.Patience)).ResponseAsync;
-
-    /// <summary>Awaits a call that earlier releases lack.</summary>
-    private static async Task<T> RecentAsync<T>(V1.Jobs.JobsClient jobs, CallOptions options, Task<T> call)
-    {
-        try
-        {
-            return await call;
-        }
-        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
-        {
-            // A server without a queue fails here, with its own message.
-            await jobs.ListAsync(new JobListRequest(), options);
-            throw new CliException("The server's release cannot download, resume, retry or delete jobs. Upgrade it.", ExitCode.Refused, e);
-        }
-    }
 
     private static bool IsOutage(CliException e) =>
         e.ExitCode == ExitCode.Unreachable || e.InnerException is RpcException { StatusCode: StatusCode.Unavailable };

@@ -6,6 +6,7 @@ using DemoFl.Relay.Tls;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
+using Grpc.Health.V1;
 
 namespace DemoFl.Hosting;
 
@@ -63,7 +64,17 @@ internal sealed class OperatorConnection(Uri[] servers)
     public async Task<T> AskServiceAsync<T>(Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation)
     {
         await AwaitStartAsync(cancellation);
-        return await CallAsync(await CoordinatorAsync(cancellation), call, cancellation);
+        var server = await CoordinatorAsync(cancellation);
+        return await CallAsync(server, CheckAndCallAsync, cancellation);
+
+        // A server of another version must not get the call, because it might carry it out.
+        async Task<T> CheckAndCallAsync(CallInvoker invoker, CallOptions options)
+        {
+            var deadline = DateTime.UtcNow + TimedStreams.Patience;
+            using var check = new Health.HealthClient(invoker).CheckAsync(new HealthCheckRequest(), options.WithDeadline(deadline));
+            await FromSameVersionAsync(check, server);
+            return await call(invoker, options);
+        }
     }
 
     /// <summary>Asks all servers at once how they stand: the answer of the one that coordinates, or else the first that came.</summary>
@@ -126,11 +137,21 @@ internal sealed class OperatorConnection(Uri[] servers)
         var status = await CallAsync(server, GetStatusAsync, cancellation, answered: AddLocalWarnings);
         return (server, status);
 
-        static async Task<FederationStatus> GetStatusAsync(CallInvoker invoker, CallOptions options)
+        async Task<FederationStatus> GetStatusAsync(CallInvoker invoker, CallOptions options)
         {
             var client = new V1.Coordinator.CoordinatorClient(invoker);
-            return await client.GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience));
+            using var call = client.GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience));
+            return await FromSameVersionAsync(call, server);
         }
+    }
+
+    /// <exception cref="CliException">The server speaks another version of the protocol.</exception>
+    private static async Task<T> FromSameVersionAsync<T>(AsyncUnaryCall<T> call, Uri server)
+    {
+        var answer = await call.ResponseAsync;
+        return VersionHeader.Mismatch(await call.ResponseHeadersAsync, $"the server {server}", "the client") is { } mismatch
+            ? throw new CliException(mismatch, ExitCode.Refused)
+            : answer;
     }
 
     /// <summary>Repeats only calls that read, so no job is submitted twice. The call that follows reports any failure.</summary>
@@ -213,7 +234,12 @@ internal sealed class OperatorConnection(Uri[] servers)
     )
     {
         var authority = Authority is { } file ? PemFiles.LoadCertificates(file) : null;
-        var headers = TokenFor(server) is { } token ? new Metadata { { "authorization", $"Bearer {token}" } } : [];
+        var headers = new Metadata { { VersionHeader.Name, VersionHeader.Value } };
+        if (TokenFor(server) is { } token)
+        {
+            headers.Add("authorization", $"Bearer {token}");
+        }
+
         using var own = Certificate?.LoadChain();
         using var connection = new ServerConnection(server, tlsAuthority: null)
         {

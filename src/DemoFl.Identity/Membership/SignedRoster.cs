@@ -214,7 +214,7 @@ public sealed class SignedRoster
         string remedy = $"The organiser must sign again from version {Version}, which servers and nodes keep in their folder 'rosters'.";
         if (!next.Content.History.Includes(Content.History))
         {
-            return $"The roster lacks removals that version {Version} has, so it was signed from an older copy or by an earlier release. "
+            return $"The roster lacks removals that version {Version} has, so it was signed from an older copy. "
                 + remedy;
         }
 

@@ -40,7 +40,7 @@ internal static partial class SignedRosterText
         var head = Head().Match(text);
         if (!head.Success)
         {
-            throw new FormatException("The roster's first four lines are damaged, or are those of a later release.");
+            throw new FormatException("The roster's first four lines are damaged, or have an unknown format.");
         }
 
         string federation = head.Groups[1].Value;
@@ -49,7 +49,7 @@ internal static partial class SignedRosterText
         return (federation, version, organiser);
     }
 
-    /// <summary>Reads the rest. Unknown lines are skipped, so that a later release can add some.</summary>
+    /// <summary>Reads the rest. Unknown lines are skipped, so that the format can grow.</summary>
     public static RosterContent ParseContent(string text, string federation)
     {
         var marked = text.Split('\n').Where(line => line.StartsWith("#: ", StringComparison.Ordinal));

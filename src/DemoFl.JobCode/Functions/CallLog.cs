@@ -45,10 +45,10 @@ internal sealed record LoggedCall
     /// <summary>A short description. It has the analyst's own text.</summary>
     public required string Arguments { get; init; }
 
-    /// <summary>The caller as the server has named her for this call; null in a log of release 7.</summary>
+    /// <summary>The caller as the server has named her for this call; null if the line lacks her.</summary>
     public string? Author { get; init; }
 
-    /// <summary>The size of this site's arguments in the <see cref="ValueFormat"/>; null in a log of release 7.</summary>
+    /// <summary>The size of this site's arguments in the <see cref="ValueFormat"/>; null if the line lacks it.</summary>
     public long? ArgumentsBytes { get; init; }
 
     /// <summary>The hash of those bytes.</summary>
@@ -106,7 +106,7 @@ internal sealed record CallLog(string Folder)
     /// <summary>The file of the <see cref="KeptArguments"/>, if any were kept.</summary>
     public string ArgumentsPathOf(LoggedCall call) => Path.Combine(Folder, $"arguments-{call.Number}");
 
-    /// <summary>The <see cref="KeptArguments"/> of a call; null if release 7 has logged it.</summary>
+    /// <summary>The <see cref="KeptArguments"/> of a call; null if its line has no size of them.</summary>
     public MapValue? ReadArguments(LoggedCall call)
     {
         if (call.ArgumentsBytes is null)

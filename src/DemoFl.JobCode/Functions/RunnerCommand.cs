@@ -52,7 +52,7 @@ internal sealed class RunnerCommand(CodeSettings settings, string folder)
     {
         var packages = PackageCheck.PackagesAtStart(settings, code, HasTable);
         var python = await PythonInstallation.ForFunctionsAsync(settings, packages, UsedPackages.In(code, HasTable), cancellation);
-        Versions = new SiteVersions(python.Versions ?? []);
+        Versions = new SiteVersions(python.Versions);
         var runtime = await OpenRuntimeAsync(python.Folders, python.Links(), cancellation);
         var command = new CodeCommand(python.Executable, ["-m", "demofl._site_functions"]) { Variables = python.Variables() };
 

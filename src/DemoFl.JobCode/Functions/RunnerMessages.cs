@@ -20,7 +20,6 @@ internal static class RunnerMessages
             ["table"] = table,
             ["path"] = path is null ? null : new TextValue(path),
             ["isSample"] = ArrayValue.Of(isSample ? 1L : 0L),
-            ["checksArguments"] = ArrayValue.Of(1L),
         };
 
     public static MapValue Call(string site, string function, bool isReleased, MapValue arguments, MapValue? labels) =>
@@ -80,7 +79,7 @@ internal static class RunnerMessages
     {
         var function = CallValue.As<MapValue>(item);
         int maxRows = (int)function.Integer("maxRows", max: int.MaxValue);
-        string[] bySite = function["bySite"] is null ? [] : function.Texts("bySite");
+        string[] bySite = function.Texts("bySite");
         MapValue[] parameters = function["parameters"] is null ? [] : [.. function.List("parameters").Select(CallValue.As<MapValue>)];
         return new MarkedFunction(function.Text("name"), function.Text("kind") == Released, maxRows)
         {
@@ -96,7 +95,7 @@ internal static class RunnerMessages
         var kind = ParameterKind.Numbers;
         if (parameter["kind"] is not null && !Enum.TryParse(parameter.Text("kind"), ignoreCase: true, out kind))
         {
-            throw new InvalidDataException("The reply has an unknown declaration. Install this release's package demofl.");
+            throw new InvalidDataException("The reply has an unknown declaration.");
         }
 
         return new ParameterRule(parameter.Text("name"), kind)
@@ -123,6 +122,6 @@ internal static class RunnerMessages
         var warning = CallValue.As<MapValue>(item);
         var code = Array.Find(Warnings, known => known.Name == warning.Text("code"));
         return code?.Of(TextTable.Printable(warning.Text("subject")), TextTable.Printable(warning.Text("text")))
-            ?? throw new InvalidDataException("The reply has an unknown warning. Install this release's package demofl.");
+            ?? throw new InvalidDataException("The reply has an unknown warning.");
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Wire;
 
 namespace DemoFl.JobCode;
 
@@ -10,13 +11,16 @@ namespace DemoFl.JobCode;
 /// <param name="Missing">The indexes of the requirements that it does not meet.</param>
 internal sealed record PythonInstallation(string Executable, string[] Folders, string[] SearchPath, int[] Missing)
 {
-    /// <summary>Runs the module as <c>python -m</c> would. It takes the requirements as arguments, in every release.</summary>
+    /// <summary>Runs the module as <c>python -m</c> would. It takes the requirements as arguments.</summary>
     private const string Script =
         $"import os, runpy, sys; sys.argv += filter(None, os.environ.get('{Inspection.Requirements}', '').split(';')); "
         + "runpy.run_module('demofl._installation', run_name='__main__')";
 
-    /// <summary>Those of Python and of the used packages, by their names. A package demofl of release 7 states none.</summary>
-    public Dictionary<string, string>? Versions { get; init; }
+    /// <summary>Those of Python and of the used packages, by their names.</summary>
+    public Dictionary<string, string> Versions { get; init; } = [];
+
+    /// <summary>The protocol version of its package demofl; null if that states none.</summary>
+    public string? Protocol { get; init; }
 
     /// <summary>For training code, which the node reaches through a Unix socket.</summary>
     /// <exception cref="CodeException">The interpreter does not start, or lacks a package.</exception>
@@ -63,12 +67,13 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         var command = new CodeCommand(settings.PathOf(python), ["-c", Script, .. options]);
         command.Variables[Inspection.Requirements] = string.Join(';', packages);
         command.Variables[UsedPackages.Variable] = string.Join(' ', used);
+        command.Variables["DEMOFL_PROTOCOL"] = VersionHeader.Value;
         var place = await CodeRuntimes.ForInspectionAsync(settings with { Variables = new Dictionary<string, string>() }, cancellation);
         var output = await Inspection.RunAsync(settings, place, command, cancellation);
         if (!output.HasSucceeded || Array.FindLast(output.Lines, line => line is ['{', .., '}']) is not { } json)
         {
             string setting = settings.Setting("python", "--code-python");
-            string remedy = $"install this release's package demofl {settings.Installed}, or set {setting}";
+            string remedy = $"install this program's package demofl {settings.Installed}, or set {setting}";
             throw new CodeException(
                 "its Python cannot run a job's code",
                 $"{python} cannot run a job's code ({output.LastLine}); {remedy}"
@@ -76,6 +81,11 @@ internal sealed record PythonInstallation(string Executable, string[] Folders, s
         }
 
         var found = JsonSerializer.Deserialize(json, InstallationJson.Default.PythonInstallation)!;
+        if (VersionHeader.Mismatch(found.Protocol, $"the Python package of {python}", "the node") is { } mismatch)
+        {
+            throw new CodeException("its Python package has another protocol version", mismatch.TrimEnd('.'));
+        }
+
         string missing = string.Join("; ", found.Missing.Select(index => packages[index]));
         return missing is ""
             ? found

@@ -78,17 +78,6 @@ internal sealed record CodeStore(string State, string Data)
 
     public void MarkShown(OwnerRequest request) => DurableFile.WriteShared(MarkOf(request), _ => { });
 
-    /// <summary>Marks a request that is not approved yet, so that its approval can be told from one of release 7 or before.</summary>
-    public void MarkAsked(OwnerRequest request)
-    {
-        if (!WasAsked(request) && !Approves(request))
-        {
-            DurableFile.WriteShared(AskedMarkOf(request), _ => { });
-        }
-    }
-
-    public bool WasAsked(OwnerRequest request) => File.Exists(AskedMarkOf(request));
-
     /// <summary>The newest approved version that preceded a request, or null.</summary>
     public CodeArchive? ApprovedBefore(OwnerRequest request) =>
         Approvals.All.LastOrDefault(other => other.State == RequestState.Approved && other.Time < request.Time) is { } approved
@@ -99,8 +88,6 @@ internal sealed record CodeStore(string State, string Data)
     private static string HashOf(OwnerRequest request) => request.Terms.Split('-')[0];
 
     private string MarkOf(OwnerRequest request) => Path.Combine(Versions, $"{request.Terms}.shown");
-
-    private string AskedMarkOf(OwnerRequest request) => Path.Combine(Versions, $"{request.Terms}.asked");
 
     private static string[] FoldersIn(string folder) => Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
 }

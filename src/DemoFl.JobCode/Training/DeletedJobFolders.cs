@@ -79,7 +79,7 @@ internal static class DeletedJobFolders
         }
     }
 
-    /// <summary>0 for a job without a queue, and for a folder of release 6.</summary>
+    /// <summary>0 for a job without a queue, and for a folder without the file.</summary>
     private static uint NumberOf(string folder)
     {
         string path = Path.Combine(folder, NumberName);

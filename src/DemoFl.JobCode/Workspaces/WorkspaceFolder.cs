@@ -51,7 +51,7 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
         Array.ForEach(FoldersIn(Path.Combine(state, Root, Removed)), UntrustedFolder.Delete);
 
     /// <summary>Null if the workspace is empty.</summary>
-    /// <exception cref="InvalidDataException">The record is damaged, or of a later release.</exception>
+    /// <exception cref="InvalidDataException">The record is damaged, or has an unknown format.</exception>
     public WorkspaceRecord? Read()
     {
         var record = JsonLines.ReadWhole(RecordPath, WorkspaceJson.Default.WorkspaceRecord);

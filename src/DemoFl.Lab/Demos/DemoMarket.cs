@@ -43,13 +43,12 @@ internal sealed class DemoMarket : IAsyncDisposable
 
     /// <summary>Runs a sale to its end, reporting each checkpoint's step and RMSE.</summary>
     /// <returns>The sale's ID.</returns>
-    public async Task<string> SellAsync(int steps, bool isLegacy, Action<int, double> report, CancellationToken stop)
+    public async Task<string> SellAsync(int steps, Action<int, double> report, CancellationToken stop)
     {
         var draft = await Buyer.DraftAsync("Diabetes progression", "research", DiabetesTable.Target, null, stop);
         string sale = await Buyer.OrderAsync(
             draft with
             {
-                IsLegacy = isLegacy,
                 Steps = steps,
                 Checks = Math.Clamp(steps / 20, 1, 5),
             },

@@ -72,9 +72,6 @@ public sealed class ModelColumns
     /// <summary>Centre and scale of each feature, without the intercept.</summary>
     internal IReadOnlyList<Usual> Scales => _usual;
 
-    /// <summary>Whether every feature is rounded to float32 before it is standardised, as some stored consents require.</summary>
-    internal bool RoundsBeforeScaling { get; init; }
-
     /// <summary>Centre and scale of the target.</summary>
     public Usual Target { get; }
 
@@ -181,9 +178,7 @@ public sealed class ModelColumns
 
     /// <summary>Whether a feature is a number that must be standardised before it is rounded to float32.</summary>
     internal bool ExceedsFloat(int feature) =>
-        !RoundsBeforeScaling
-        && Schema.Fields[_inputs.All[feature].Field].IsNumeric
-        && Rounding.ExceedsFloat(_usual[feature].Centre, _usual[feature].Spread);
+        Schema.Fields[_inputs.All[feature].Field].IsNumeric && Rounding.ExceedsFloat(_usual[feature].Centre, _usual[feature].Spread);
 
     /// <summary>A row's standardised features, after a 1 for the intercept.</summary>
     private double[] Standardised(SchemaRows rows, float[] inputs)

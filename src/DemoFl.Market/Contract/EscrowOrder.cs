@@ -31,7 +31,7 @@ internal sealed record EscrowOrder(
         BigInteger[] guaranteed = [.. terms.Trainers.Select(FloorOf), .. ofValidators];
         int trainers = terms.Trainers.Count;
         BigInteger fee = request.PartOf(request.AggregatorPart);
-        long largestError = (long)BigInteger.Min(sale.Offer().LargestError, long.MaxValue);
+        long largestError = (long)BigInteger.Min(sale.LargestError(), long.MaxValue);
         return new EscrowOrder(
             request.Buyer,
             request.Money,

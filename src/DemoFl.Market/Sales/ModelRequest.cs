@@ -7,7 +7,7 @@ namespace DemoFl.Market;
 
 /// <summary>A buyer's specification of a model and its price. Owners consent to exactly this document.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ModelRequest
+public sealed partial record ModelRequest
 {
     /// <summary>Minimum number of owners: two trainers and one validator.</summary>
     public const int FewestOwners = 3;
@@ -25,7 +25,7 @@ public sealed record ModelRequest
     /// <summary>The market's contract, which prevents replay on other markets.</summary>
     public required Account Market { get; init; }
 
-    /// <summary>The market's second contract, which holds the payment; null for a sale under release 2's rules.</summary>
+    /// <summary>The contract that holds the payment; null only for a stored sale without <see cref="HasGuarantees"/>.</summary>
     public Account? Escrow { get; init; }
 
     /// <summary>Whether the buyer assigns the roles instead of the owners' verifiable draw.</summary>
@@ -59,26 +59,14 @@ public sealed record ModelRequest
     /// <summary>The aggregator's share, in basis points.</summary>
     public int AggregatorPart { get; init; } = 1_000;
 
-    /// <summary>The share that is split equally as the owners' fixed minimum reward, in basis points. Needs <see cref="Escrow"/>.</summary>
+    /// <summary>The share that is split equally as the owners' fixed minimum reward, in basis points.</summary>
     public int MinimumPart { get; init; } = 1_500;
 
     /// <summary>Number of participating owners.</summary>
     public int Owners { get; init; } = 5;
 
-    /// <summary>
-    /// Whether the minimum reward is split among the owners who take part, who may be fewer than <see cref="Owners"/>. A member sets it
-    /// when it orders. Stored requests lack it, and their IDs in the contract follow from the pay that they were signed with.
-    /// </summary>
-    public bool PaysByParticipants { get; init; }
-
     /// <summary>Number of gradient descent steps.</summary>
     public int Steps { get; init; } = 100;
-
-    /// <summary>
-    /// Whether the momentum grows from 0, so that training does not oscillate. A member sets it when it orders, unless the server or an
-    /// owner knows only constant momentum.
-    /// </summary>
-    public bool RampsMomentum { get; init; }
 
     /// <summary>Number of validations during training.</summary>
     public int Checks { get; init; } = 5;
@@ -95,20 +83,14 @@ public sealed record ModelRequest
     /// <summary>The buyer's Paillier modulus, under which the model is encrypted.</summary>
     public required BigInteger Key { get; init; }
 
-    /// <summary>Proof that <see cref="Key"/> is a valid Paillier modulus. Required with <see cref="Escrow"/>.</summary>
+    /// <summary>Proof that <see cref="Key"/> is a valid Paillier modulus.</summary>
     public IReadOnlyList<BigInteger>? KeyProof { get; init; }
-
-    /// <summary>Uses DeltaML's 2019 payout rule, based on the error of each owner's individual model.</summary>
-    public bool IsLegacy { get; init; }
 
     /// <summary>Number of validators: 30 % of the owners, like a held-out split.</summary>
     public int Validators => Math.Max(1, (int)Math.Round(0.3 * Owners));
 
     /// <summary>A trainer's expected payout.</summary>
     public BigInteger PayOfTrainer => Money * (Whole - ValidatorsPart - AggregatorPart) / Whole / (Owners - Validators);
-
-    /// <summary>Whether the sale uses the second contract, the verifiable draw and attested models.</summary>
-    internal bool HasGuarantees => Escrow is not null;
 
     /// <summary>The highest least pay that holds in every completed sale. A missed threshold pays only the minimum reward.</summary>
     internal BigInteger LargestGuarantee => LargestError is null ? AffordablePay : MinimumReward;
@@ -125,7 +107,7 @@ public sealed record ModelRequest
     /// <exception cref="InvalidDataException">The proof is missing or invalid.</exception>
     internal void CheckKeyProof()
     {
-        if (HasGuarantees && !ModulusProof.Holds(Key, KeyProof))
+        if (!ModulusProof.Holds(Key, KeyProof))
         {
             throw new InvalidDataException("The buyer's Paillier key is not proved well formed. The buyer must order with a new key.");
         }
@@ -150,7 +132,6 @@ public sealed record ModelRequest
                 "the validators' and aggregator's shares must be non-negative and leave a share for trainers"
             ),
             (MinimumPart is >= 0 and <= Whole, "the minimum reward must be 0 to 100 % of the price"),
-            (!(IsLegacy && HasGuarantees), "the 2019 payout rule needs the first contract"),
             (Owners is >= FewestOwners and <= MostOwners, $"{FewestOwners} to {MostOwners} owners must take part"),
             (Steps is > 0 and <= MostSteps, $"there must be 1 to {MostSteps} steps"),
             (Checks is > 0 and <= MostChecks && Checks <= Steps, $"there must be 1 to {MostChecks} validations, and no more than steps"),

@@ -22,11 +22,11 @@ public sealed record OwnerConsent(
     double RowSize
 )
 {
-    /// <summary>The pay that the second contract must guarantee this owner, in either role.</summary>
+    /// <summary>The pay that the contract must guarantee this owner, in either role.</summary>
     [JsonConverter(typeof(DecimalJson))]
     public BigInteger LeastPay { get; init; }
 
-    /// <summary>Commitment to the owner's secret for the draw of roles; null under release 2's rules.</summary>
+    /// <summary>Commitment to the owner's secret for the draw of roles; null in a sale without guarantees.</summary>
     public string? Draw { get; init; }
 
     /// <summary>Creates the consent of an owner with these rows.</summary>

@@ -63,9 +63,7 @@ public sealed class Sale
 
     /// <summary>Training parameters for these columns.</summary>
     internal static RegressionOrder OrderOf(ModelColumns columns, ModelRequest request, double rowSize) =>
-        request.RampsMomentum
-            ? RegressionOrder.WithRamp(columns.Names.Count, request.Steps, rowSize, LabelSize)
-            : RegressionOrder.Of(columns.Names.Count, request.Steps, rowSize, LabelSize);
+        RegressionOrder.WithRamp(columns.Names.Count, request.Steps, rowSize, LabelSize);
 
     /// <summary>Parses and verifies terms.</summary>
     /// <exception cref="InvalidDataException">The terms are malformed, lack a valid signature, or are infeasible.</exception>
@@ -117,7 +115,7 @@ public sealed class Sale
     /// <param name="model">0 for the joint model; i + 1 for the model that measures trainer i.</param>
     public double ShareOf(int trainer, int model)
     {
-        bool IsIn(int i) => model == 0 || (i == model - 1) == Request.IsLegacy;
+        bool IsIn(int i) => model == 0 || i != model - 1;
         return IsIn(trainer) ? _rows[trainer] / _rows.Where((_, i) => IsIn(i)).Sum() : 0;
     }
 
@@ -125,7 +123,7 @@ public sealed class Sale
     internal bool IsCheckpoint(int steps) =>
         steps == 0 || steps * Request.Checks / Order.Steps > (steps - 1) * Request.Checks / Order.Steps;
 
-    /// <summary>The checkpoint that is sold: the latest with the lowest error, or the last under release 2's rules.</summary>
+    /// <summary>The checkpoint that is sold: the latest with the lowest error, or the last in a sale without guarantees.</summary>
     /// <param name="errors">Errors by ascending step, with at least one after step 0.</param>
     internal ErrorAt BestOf(IEnumerable<ErrorAt> errors)
     {
@@ -139,29 +137,15 @@ public sealed class Sale
     }
 
     /// <summary>The published error for a sum of squared residuals. <see cref="TriangularRows"/> already sum to the mean.</summary>
-    internal long ErrorOf(BigInteger squares, int residuals) => JointError.Of(squares, Request.HasGuarantees ? 1 : residuals, Order);
+    internal long ErrorOf(BigInteger squares) => JointError.Of(squares, Order);
 
     /// <summary>The trainers whose rows a model learns from.</summary>
     internal IEnumerable<Account> TrainersOf(int model) => Terms.Trainers.Where((_, i) => ShareOf(i, model) > 0);
 
     internal string NameOf(Account who) => Consents.TryGetValue(who, out var owner) ? owner.Name : Request.BuyerName;
 
-    /// <summary>The offer to submit to the first contract.</summary>
-    public ModelOffer Offer() =>
-        new(
-            Hash,
-            Terms.Aggregator,
-            Terms.Trainers,
-            Terms.Validators,
-            Request.ValidatorsPart,
-            Request.AggregatorPart,
-            Request.Deadline,
-            LargestError(),
-            Request.IsLegacy
-        );
-
     /// <summary>The quality threshold in the contract's units. Without a threshold, a number that no error reaches.</summary>
-    private BigInteger LargestError()
+    internal BigInteger LargestError()
     {
         if (Request.LargestError is not { } rmse)
         {

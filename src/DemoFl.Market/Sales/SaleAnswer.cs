@@ -65,9 +65,9 @@ public sealed record ForgottenAnswer : SaleAnswer;
 public sealed record RefusalAnswer(string Reason) : SaleAnswer;
 
 /// <summary>A sale's validation errors, in units of 1e-9 (<see cref="Sale.Whole"/>).</summary>
-/// <param name="First">The mean squared error of predicting the mean; under release 2's rules, of the initial weights.</param>
+/// <param name="First">The mean squared error of predicting the mean.</param>
 /// <param name="Last">The mean squared error of the checkpoint that is sold.</param>
-/// <param name="Others">Per trainer, the leave-one-out error; under the 2019 rule, the error of its individual model.</param>
+/// <param name="Others">Per trainer, the leave-one-out error.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Findings(long First, long Last, IReadOnlyList<long> Others)
 {
@@ -80,13 +80,11 @@ internal static class SignedNumbers
 {
     /// <summary>Binds masked residuals to their model and step, so that the server cannot pass one model off as another.</summary>
     public static string OfErrors(Sale sale, string check, int model, int steps, IReadOnlyList<BigInteger> values) =>
-        TextOf("errors", sale, check, sale.Request.HasGuarantees ? [model, steps, .. values] : values);
+        TextOf("errors", sale, check, [model, steps, .. values]);
 
     /// <summary>Binds a correction term to its masks and input ciphertexts.</summary>
     public static string OfCorrection(Sale sale, CompleteQuestion question, BigInteger missing) =>
-        sale.Request.HasGuarantees
-            ? TextOf("missing", sale, $"{question.Check} {question.Answered}", [missing, .. question.Opened])
-            : TextOf("missing", sale, question.Check, [missing]);
+        TextOf("missing", sale, $"{question.Check} {question.Answered}", [missing, .. question.Opened]);
 
     public static string TextOf(string what, Sale sale, string check, IReadOnlyList<BigInteger> numbers) =>
         $"{what} {Convert.ToHexStringLower(sale.Hash.Span)} {check} {HashOf(numbers)}";

@@ -26,22 +26,6 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     /// <summary>Limit on evaluations: four times the number needed, to allow for restarts.</summary>
     private int MostLooks => 4 * (sale.Request.Checks + sale.Models + 1);
 
-    /// <summary>The initial model: public zeros, or encrypted random weights under release 2's rules.</summary>
-    public SealedModel Start() => sale.Request.HasGuarantees ? new ModelLineage(sale).Start : RandomStart();
-
-    private SealedModel RandomStart()
-    {
-        const int Grid = 1 << 20;
-        double[] weights = new double[sale.Order.Columns];
-        for (int i = 0; i < weights.Length; i++)
-        {
-            int drawn = System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, Grid);
-            weights[i] = (drawn / (double)Grid) - 0.5;
-        }
-
-        return new RegressionBuyer(secret, sale.Order).Start(weights);
-    }
-
     /// <summary>Decrypts masked residuals if every validator's signature is valid.</summary>
     public SaleAnswer Answer(OpenQuestion question)
     {
@@ -63,8 +47,8 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
             Keep(_memory with { Looks = _memory.Looks + 1 });
         }
 
-        int bits = RegressionValidator.MaskedBits(sale.Order, question.Steps),
-            rounds = sale.Request.HasGuarantees ? Opening.RoundsFor(sale.Key, bits) : 1;
+        int bits = RegressionValidator.MaskedBits(sale.Order, question.Steps);
+        int rounds = Opening.RoundsFor(sale.Key, bits);
         Opening[] openings = [.. question.Errors.Select(e => Decrypt(e.Values, rounds))];
         if (openings.SelectMany(o => o.Numbers).Any(number => number.GetBitLength() > bits))
         {
@@ -104,7 +88,7 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
             _evaluations.Remove(question.Check);
             var opening = secret.Open([sale.Key.Add(question.Missing.Select(m => m.Missing))]);
             BigInteger[] masked = [.. evaluation.Masked.SelectMany(m => m)];
-            long error = sale.ErrorOf(JointError.Squares(masked, dropped: 0) + opening.Numbers[0], masked.Length);
+            long error = sale.ErrorOf(JointError.Squares(masked, dropped: 0) + opening.Numbers[0]);
             Keep(_memory with { Errors = new Dictionary<string, long>(_memory.Errors) { [evaluation.Model] = error } });
             return new SumAnswer(opening);
         }
@@ -151,7 +135,7 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     /// <summary>Whether the aggregator's errors are those that this buyer has computed.</summary>
     private bool Matches(Findings found)
     {
-        long? baseline = sale.Request.HasGuarantees ? ErrorOf(ModelLineage.Means, 1) : ErrorOf(0, 0);
+        long? baseline = ErrorOf(ModelLineage.Means, 1);
         if (Best() is not { } best || baseline != found.First || best.Error != found.Last)
         {
             return false;
@@ -193,7 +177,7 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
         var inputs = question.Inputs?.ElementAtOrDefault(validator) ?? [];
         string text = SignedNumbers.OfCorrection(sale, new(question.Check, evaluation.Signatures[validator], inputs), answer.Missing);
         return AccountKey.IsSignedBy(sale.Terms.Validators[validator], text, answer.Signature)
-            && (!sale.Request.HasGuarantees || secret.Encrypts(inputs, evaluation.Masked[validator]));
+            && secret.Encrypts(inputs, evaluation.Masked[validator]);
     }
 
     private void Keep(BuyerMemory memory)

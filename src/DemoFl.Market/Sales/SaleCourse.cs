@@ -33,14 +33,12 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     public SaleProgress Progress { get; private set; } = begun;
 
     /// <summary>Trains and evaluates all models.</summary>
-    /// <param name="told">Receives each validation error of the joint model.</param>
     /// <param name="stop">Cancels between responses without losing progress.</param>
     /// <returns>The results, with the buyer's signature.</returns>
     /// <exception cref="SaleFailedException">A participant refused or sent an invalid response.</exception>
-    public async Task<(Findings Found, string Buyer)> RunAsync(Func<ErrorAt, Task> told, CancellationToken stop)
+    public async Task<(Findings Found, string Buyer)> RunAsync(CancellationToken stop)
     {
-        ArgumentNullException.ThrowIfNull(told);
-        if (sale.Request.HasGuarantees && Progress.Means is null)
+        if (Progress.Means is null)
         {
             var firstStep = new AttestQuestion(ModelLineage.Means, _lineage.Start, _lineage.Start, []);
             var means = await StepAsync([firstStep], stop);
@@ -51,7 +49,7 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         {
             if (sale.IsCheckpoint(Progress.Steps) && Progress.Errors.All(e => e.Steps != Progress.Steps))
             {
-                await CheckpointAsync(told, stop);
+                await CheckpointAsync(stop);
             }
 
             if (Progress.Steps == sale.Order.Steps)
@@ -97,7 +95,7 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     }
 
     /// <summary>Evaluates the joint model, or the baseline at step 0, and keeps the best models so far.</summary>
-    private async Task CheckpointAsync(Func<ErrorAt, Task> told, CancellationToken stop)
+    private async Task CheckpointAsync(CancellationToken stop)
     {
         var means = Progress.Steps == 0 ? Progress.Means : null;
         int index = means is null ? 0 : ModelLineage.Means;
@@ -111,9 +109,8 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
             );
         }
 
-        await told(error);
         ErrorAt[] errors = [.. Progress.Errors, error];
-        bool isBest = sale.Request.HasGuarantees && error.Steps > 0 && sale.BestOf(errors) == error;
+        bool isBest = error.Steps > 0 && sale.BestOf(errors) == error;
         Keep(Progress with { Errors = errors, Best = isBest ? Progress.Models : Progress.Best });
     }
 
@@ -155,11 +152,6 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
 
     private async Task<SealedModel> AggregateAsync(AttestQuestion step, CancellationToken stop)
     {
-        if (!sale.Request.HasGuarantees)
-        {
-            return _lineage.NextOf(step);
-        }
-
         var witness = _lineage.WitnessOf(step.Model);
         var attesting = AskAsync<AttestAnswer>(witness, step, stop);
         var next = _lineage.NextOf(step) with { Origin = (await attesting)!.Origin };
@@ -194,7 +186,7 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         }
 
         int bits = RegressionValidator.MaskedBits(sale.Order, evaluated.Steps);
-        var proofs = masked.Zip(opened.Errors, (answer, opening) => Holds(answer!.Values, opening, bits));
+        var proofs = masked.Zip(opened.Errors, (answer, opening) => sale.Key.Holds(answer!.Values, opening, bits));
         if (opened.Errors.Count != masked.Length || !proofs.All(isValid => isValid))
         {
             throw new SaleFailedException("The buyer's decryption proof is invalid.");
@@ -205,19 +197,19 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         var questions = masked.Zip(inputs, (answer, input) => new CompleteQuestion(check, answer!.Signature, input));
         var asking = sale.Terms.Validators.Zip(questions, (validator, asked) => AskAsync<CompleteAnswer>(validator, asked, stop));
         var missing = await Task.WhenAll(asking);
-        var question = new SumQuestion(check, missing!) { Inputs = sale.Request.HasGuarantees ? inputs : null };
+        var question = new SumQuestion(check, missing!) { Inputs = inputs };
         if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, question, stop) is not { } sum)
         {
             return null;
         }
 
-        if (!Holds([sale.Key.Add(missing.Select(m => m!.Missing))], sum.Sum, CorrectionBits))
+        if (!sale.Key.Holds([sale.Key.Add(missing.Select(m => m!.Missing))], sum.Sum, CorrectionBits))
         {
             throw new SaleFailedException("The buyer's decryption proof is invalid.");
         }
 
         BigInteger squares = opened.Errors.Aggregate(sum.Sum.Numbers[0], (total, o) => total + JointError.Squares(o.Numbers, dropped));
-        return sale.ErrorOf(squares, opened.Errors.Sum(o => o.Numbers.Count));
+        return sale.ErrorOf(squares);
     }
 
     /// <summary>Encrypts masked residuals without their lowest bits.</summary>
@@ -226,9 +218,6 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         var residuals = opening.Numbers.AsParallel().AsOrdered();
         return residuals.Select(residual => sale.Key.Encrypt(residual >> dropped)).ToArray();
     }
-
-    private bool Holds(IReadOnlyList<BigInteger> ciphertexts, Opening opening, int bits) =>
-        sale.Request.HasGuarantees ? sale.Key.Holds(ciphertexts, opening, bits) : sale.Key.Holds(ciphertexts, opening);
 
     /// <summary>Sends a request; null if the participant has restarted since the evaluation began.</summary>
     private async Task<T?> AskAsync<T>(Account who, SaleQuestion question, CancellationToken stop)

@@ -13,10 +13,10 @@ public sealed record SaleProgress(
     IReadOnlyDictionary<int, long> Others
 )
 {
-    /// <summary>The trainers' encrypted means of the target and the features; null under release 2's rules.</summary>
+    /// <summary>The trainers' encrypted means of the target and the features; null until they are computed.</summary>
     public SealedModel? Means { get; init; }
 
-    /// <summary>All models at the best checkpoint so far; null before the first, and under release 2's rules.</summary>
+    /// <summary>All models at the best checkpoint so far; null before the first.</summary>
     public IReadOnlyList<SealedModel>? Best { get; init; }
 
     /// <summary>The model for sale, then its leave-one-out counterparts.</summary>

@@ -53,7 +53,7 @@ public sealed record CompleteQuestion(string Check, string Answered, IReadOnlyLi
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SumQuestion(string Check, IReadOnlyList<CompleteAnswer> Missing) : SaleQuestion
 {
-    /// <summary>Each validator's <see cref="CompleteQuestion.Opened"/>, for the buyer to verify; null under release 2's rules.</summary>
+    /// <summary>Each validator's <see cref="CompleteQuestion.Opened"/>, for the buyer to verify.</summary>
     public IReadOnlyList<IReadOnlyList<BigInteger>>? Inputs { get; init; }
 }
 

@@ -15,6 +15,6 @@ public sealed record SaleTerms(
     IReadOnlyList<Account> Validators
 )
 {
-    /// <summary>The owners' revealed secrets for the draw of roles, in the order of the consents; null under release 2's rules.</summary>
+    /// <summary>The owners' revealed secrets for the draw of roles, in the order of the consents; null without guarantees.</summary>
     public IReadOnlyList<string>? Draw { get; init; }
 }

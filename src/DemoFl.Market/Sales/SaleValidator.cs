@@ -4,9 +4,6 @@ namespace DemoFl.Market;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SaleValidator
 {
-    /// <summary>Maximum number of validation rows under release 2's rules, where each costs the buyer a decryption.</summary>
-    public const int MostRows = 500;
-
     private const int MaxEvaluations = 256;
 
     private readonly Sale _sale;
@@ -25,16 +22,8 @@ public sealed class SaleValidator
         ArgumentNullException.ThrowIfNull(key);
         _sale = sale;
         _key = key;
-        if (sale.Request.HasGuarantees)
-        {
-            double share = sale.Consents[key.Account].Rows / sale.Terms.Validators.Sum(v => (double)sale.Consents[v].Rows);
-            _validator = new RegressionValidator(sale.Key, sale.Order, TriangularRows.Of(rows, share));
-        }
-        else
-        {
-            var some = rows.Sample(MostRows, seed: 1);
-            _validator = new RegressionValidator(sale.Key, sale.Order, some.Rows, some.Labels);
-        }
+        double share = sale.Consents[key.Account].Rows / sale.Terms.Validators.Sum(v => (double)sale.Consents[v].Rows);
+        _validator = new RegressionValidator(sale.Key, sale.Order, TriangularRows.Of(rows, share));
     }
 
     /// <summary>Computes the model's residuals, masked, encrypted and signed.</summary>
@@ -44,19 +33,15 @@ public sealed class SaleValidator
         ArgumentNullException.ThrowIfNull(question);
         var model = question.Model;
         int index = question.Model.Origin?.Model ?? 0;
-        if (_sale.Request.HasGuarantees)
+        var lineage = new ModelLineage(_sale);
+        if (!lineage.IsAttested(model, index))
         {
-            var lineage = new ModelLineage(_sale);
-            if (!lineage.IsAttested(model, index))
-            {
-                throw new SaleFailedException("The model does not follow from the trainers' signed updates.");
-            }
-
-            model = index == ModelLineage.Means ? lineage.BaselineOf(model) : model;
+            throw new SaleFailedException("The model does not follow from the trainers' signed updates.");
         }
 
+        model = index == ModelLineage.Means ? lineage.BaselineOf(model) : model;
         var errors = _validator.Ask(model);
-        var values = _sale.Request.HasGuarantees ? _sale.Key.Rerandomise(errors.Values) : errors.Values;
+        var values = _sale.Key.Rerandomise(errors.Values);
         string signature = _key.Sign(SignedNumbers.OfErrors(_sale, question.Check, index, model.Steps, values));
         lock (_evaluations)
         {

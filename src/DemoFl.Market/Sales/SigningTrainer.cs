@@ -12,11 +12,6 @@ internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows row
 
     public TrainAnswer Answer(TrainQuestion question)
     {
-        if (!sale.Request.HasGuarantees)
-        {
-            return _trainer.Answer(question);
-        }
-
         var updates = question.Models.GetValueOrDefault(ModelLineage.Means) is { Steps: 0 }
             ? new Dictionary<int, SealedModel> { [ModelLineage.Means] = ShareOfMeans() }
             : _trainer.Answer(question).Models;

@@ -11,7 +11,7 @@ public static class JointError
         opened.Aggregate(BigInteger.Zero, (sum, d) => sum + ((d >> dropped) * (d >> dropped)));
 
     /// <summary>The published error: three significant digits, in the units of <see cref="Sale.Whole"/>.</summary>
-    internal static long Of(BigInteger squares, int rows, RegressionOrder order) => Sale.Whole(Rounded(Exact(squares, rows, order)));
+    internal static long Of(BigInteger squares, RegressionOrder order) => Sale.Whole(Rounded(Exact(squares, rows: 1, order)));
 
     /// <summary>The mean squared error.</summary>
     internal static double Exact(BigInteger squares, int rows, RegressionOrder order) =>

@@ -34,26 +34,17 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
     /// <summary>Fractional bits of the momentum, which the aggregator applies.</summary>
     internal const int MomentumBits = 8;
 
-    private const double DefaultMomentum = 205.0 / (1 << MomentumBits);
-
     /// <summary>With a ramp, oscillations shrink like steps^(-Friction / 2). More friction slows correlated features.</summary>
     private const int Friction = 14;
 
     /// <summary>A ramp's learning rate times the eigenvalue bound. It makes up for the friction, and is stable below 2.</summary>
     private const double RampRate = 1.75;
 
-    /// <summary>Heavy-ball momentum (Polyak 1964), in [0, 1).</summary>
-    public double Momentum { get; init; }
-
-    /// <summary>Whether the momentum grows from 0 with each step, in place of a constant <see cref="Momentum"/>.</summary>
+    /// <summary>Whether there is heavy-ball momentum (Polyak 1964), which grows from 0. The paper's method has none.</summary>
     internal bool RampsMomentum { get; init; }
 
     /// <summary>Integer bits of the largest residual that a mask hides: about 1,000 times the label bound.</summary>
     internal int ErrorBits => (int)Math.Ceiling(Math.Log2(LabelSize)) + 10;
-
-    /// <summary>A learning rate and constant momentum that suit about 100 steps. Shorter training oscillates around the optimum.</summary>
-    public static RegressionOrder Of(int columns, int steps, double rowSize, double labelSize) =>
-        new(columns, steps, 1 / rowSize, rowSize, labelSize) { Momentum = DefaultMomentum };
 
     /// <summary>
     /// Training whose momentum is k / (k + 14) after k steps. The first steps settle the directions of high curvature without overshooting,
@@ -64,7 +55,7 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
 
     /// <summary>The momentum of the step that follows a number of steps.</summary>
     internal double MomentumAfter(int steps) =>
-        RampsMomentum ? Math.ScaleB((steps << MomentumBits) / (steps + Friction), -MomentumBits) : Momentum;
+        RampsMomentum ? Math.ScaleB((steps << MomentumBits) / (steps + Friction), -MomentumBits) : 0;
 
     /// <summary>Fractional bits of the weights after a number of steps.</summary>
     internal static int BitsAfter(int steps) => FirstBits + (FactorBits * steps);
@@ -81,11 +72,6 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
         if (!(LabelSize > 0 && double.IsFinite(LabelSize)))
         {
             throw new ArgumentException("The label bound must be finite and above 0.").DueToInput();
-        }
-
-        if (!(Momentum is >= 0 and < 1 && Math.ScaleB(Momentum, MomentumBits) % 1 == 0))
-        {
-            throw new ArgumentException($"The momentum must be a multiple of 1/{1 << MomentumBits} from 0 to below 1.").DueToInput();
         }
 
         if (!(StepLength > 0 && StepLength * RowSize <= 2))

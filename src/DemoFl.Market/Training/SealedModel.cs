@@ -8,7 +8,7 @@ namespace DemoFl.Market;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
 {
-    /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null under release 2's rules.</summary>
+    /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null until it is signed.</summary>
     public ModelSignature? Origin { get; init; }
 
     /// <summary>Sums all trainers' contributions to one step, giving the next model.</summary>
@@ -33,7 +33,7 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
     /// <param name="key">The buyer's public key.</param>
     /// <param name="last">The model that the trainers updated.</param>
     /// <param name="before">Its predecessor, or the same model at the first step.</param>
-    /// <param name="momentum">The coefficient (<see cref="RegressionOrder.Momentum"/>).</param>
+    /// <param name="momentum">The coefficient (<see cref="RegressionOrder.MomentumAfter"/>).</param>
     public SealedModel GoOn(PaillierPublicKey key, SealedModel last, SealedModel before, double momentum)
     {
         ArgumentNullException.ThrowIfNull(key);

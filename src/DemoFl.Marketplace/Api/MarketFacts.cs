@@ -4,20 +4,17 @@ namespace DemoFl.Marketplace;
 
 /// <summary>A market's public metadata.</summary>
 /// <param name="Name">Display name.</param>
-/// <param name="Contract">Address of the first contract, which also identifies the market.</param>
+/// <param name="Contract">Address of the contract that identifies the market.</param>
 /// <param name="Aggregator">The account that aggregates the owners' updates.</param>
 /// <param name="Ethereum">URL of a public Ethereum node; null if members reach the chain through the market's server.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum)
 {
-    /// <summary>This program's version of the sale protocol. Version 3 ramps the momentum and reports owners that are priced out.</summary>
-    internal const int Protocol = 3;
+    /// <summary>The server's <see cref="Wire.VersionHeader"/>; null if it states none.</summary>
+    public string? ProtocolVersion { get; init; }
 
-    /// <summary>The server's version of the sale protocol; 0 if it is below 3.</summary>
-    public int ServerProtocol { get; init; }
-
-    /// <summary>Address of the second contract, which new sales use; null on a server of release 2.</summary>
-    public Account? Escrow { get; init; }
+    /// <summary>Address of the contract that holds the payments.</summary>
+    public Account Escrow { get; init; }
 
     /// <summary>ID of the Ethereum chain; null if the market hosts its own.</summary>
     public long? ChainId { get; init; }
@@ -55,8 +52,4 @@ public sealed record SharedTable(
     string Schema,
     IReadOnlyDictionary<string, Usual> Usual,
     long Rows
-)
-{
-    /// <summary>The owner's version of the sale protocol; 0 for release 2.</summary>
-    public int Protocol { get; init; }
-}
+);

@@ -21,7 +21,7 @@ public enum SaleStage
     /// <summary>Payouts are credited and the model is released to the buyer.</summary>
     Paid,
 
-    /// <summary>The sale failed and the refund is pending. Under release 2's rules, it waits for the deadline.</summary>
+    /// <summary>The sale failed and the refund is pending.</summary>
     Stopped,
 
     /// <summary>No model was sold: the buyer never paid or was refunded, less the minimum rewards of a withheld model.</summary>
@@ -89,17 +89,14 @@ public sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
 /// <summary>Sales that changed.</summary>
 /// <param name="Version">The version to pass to the next poll.</param>
 /// <param name="Sales">The sales.</param>
-/// <param name="Started">
-/// The server's initial version. A change means that it restarted and lost its dataset listings. Older servers give 0.
-/// </param>
+/// <param name="Started">The server's initial version. A change means that it restarted and lost its dataset listings.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SalesNews(long Version, IReadOnlyList<SaleFacts> Sales, long Started = 0);
+public sealed record SalesNews(long Version, IReadOnlyList<SaleFacts> Sales, long Started);
 
 /// <summary>An order that a buyer has placed with the contract.</summary>
 /// <param name="Terms">The <see cref="SaleTerms"/>.</param>
-/// <param name="Start">The encrypted initial model.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OrderedSale(string Terms, SealedModel Start);
+public sealed record OrderedSale(string Terms);
 
 /// <summary>A pending request to a member.</summary>
 /// <param name="Id">The ID under which to respond.</param>

@@ -16,7 +16,7 @@ internal sealed class BoughtModel
 
     /// <param name="columns">Features and target.</param>
     /// <param name="weights">Standardised weights, starting with the intercept.</param>
-    /// <param name="means">Standardised means, starting with the target's; null under release 2's rules.</param>
+    /// <param name="means">Standardised means, starting with the target's; null for a sale without guarantees.</param>
     /// <param name="ticks">The names of the columns in which a blank means no.</param>
     public BoughtModel(ModelColumns columns, IReadOnlyList<double> weights, IReadOnlyList<double>? means, params IEnumerable<string> ticks)
     {

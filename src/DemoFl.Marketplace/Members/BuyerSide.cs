@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Numerics;
-using System.Security.Cryptography;
 using System.Text.Json;
 using DemoFl.Market;
 
@@ -12,7 +11,6 @@ internal sealed class BuyerSide
     private readonly MemberContext _links;
     private readonly ConcurrentDictionary<string, OwnOrder> _orders;
     private readonly ConcurrentDictionary<string, Lazy<SaleBuyer>> _parts = [];
-    private readonly ConcurrentDictionary<string, byte> _hurried = [];
     private readonly HashSet<string> _settled = [];
 
     /// <exception cref="InvalidDataException">A file of the folder is damaged.</exception>
@@ -33,21 +31,14 @@ internal sealed class BuyerSide
 
     /// <summary>Orders a model. Key generation takes a few seconds.</summary>
     /// <exception cref="InvalidDataException">The order is invalid, or the market rejects it.</exception>
-    public async Task<string> OrderAsync(
-        ModelRequest draft,
-        bool needsOldOwners,
-        IReadOnlyList<string> ownersDifferIn,
-        CancellationToken stop
-    )
+    public async Task<string> OrderAsync(ModelRequest draft, IReadOnlyList<string> ownersDifferIn, CancellationToken stop)
     {
-        draft = draft with
+        draft = draft.Renewed(_links.Escrow.Address) with
         {
             Market = _links.Contract.Contract,
-            Escrow = needsOldOwners || draft.IsLegacy ? null : _links.Escrow?.Address,
             Buyer = _links.Account,
-            BuyerName = needsOldOwners ? _links.Name + EarlierMembers.NameSuffix : _links.Name,
+            BuyerName = _links.Name,
             BuyerAssignsRoles = DrawRoles is not null,
-            PaysByParticipants = true,
         };
         draft.Check();
         BigInteger there = await _links.Wallet.Chain.BalanceOfAsync(_links.Account, stop);
@@ -87,28 +78,13 @@ internal sealed class BuyerSide
             );
         }
 
-        if (sale.Request.HasGuarantees)
-        {
-            return _links.Client.BeginAsync(sale.Id, stop);
-        }
-
-        _hurried[sale.Id] = 0;
-        return ReactAsync(sale, stop);
+        return _links.Client.BeginAsync(sale.Id, stop);
     }
 
-    /// <summary>Handles a sale update: decrypts the model after payout. Under release 2's rules, it also starts the payment.</summary>
+    /// <summary>Handles a sale update: decrypts the model after payout.</summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
-        if (Find(sale.Id) is not { } order)
-        {
-            return;
-        }
-
-        if (sale is { Facts.Stage: SaleStage.Asking, Request.HasGuarantees: false } && IsPaymentDue(sale, order))
-        {
-            await PayAsync(sale, [.. sale.Facts.Consents.Take(sale.Request.Owners)], secrets: null, stop);
-        }
-        else if (sale is { Facts.Stage: SaleStage.Paid, Agreed: { } terms } && order.Weights is null)
+        if (Find(sale.Id) is { Weights: null } && sale is { Facts.Stage: SaleStage.Paid, Agreed: { } terms })
         {
             var model = await _links.Client.ModelAsync(sale.Id, stop);
             var means = terms.Request.HasGuarantees ? await _links.Client.MeansAsync(sale.Id, stop) : null;
@@ -137,14 +113,14 @@ internal sealed class BuyerSide
     {
         bool isOverdue = now > sale.Request.Deadline;
         bool endedUnpaid = sale.Facts is { Stage: SaleStage.Ended, Number.IsZero: true };
-        bool mayNeedRefund = sale.Request.HasGuarantees && (isOverdue || endedUnpaid) && !_settled.Contains(sale.Id);
+        bool mayNeedRefund = (isOverdue || endedUnpaid) && !_settled.Contains(sale.Id);
         if (!mayNeedRefund || Find(sale.Id) is not { Ordered.Terms: var terms, Weights: null })
         {
             return;
         }
 
         var contract = _links.FundsOf(sale.Request);
-        var id = EscrowOrder.Of(Sale.Parse(terms)).Id();
+        var id = await contract.NumberOfAsync(Sale.Parse(terms), stop);
         var stage = await contract.StageOfAsync(id, stop);
         if (stage is ModelMarket.Stage.Offered or ModelMarket.Stage.Training)
         {
@@ -162,7 +138,7 @@ internal sealed class BuyerSide
     /// <summary>Handles a request of the server.</summary>
     public async Task<SaleAnswer> AnswerAsync(KnownSale sale, SaleQuestion question, CancellationToken stop)
     {
-        switch (Find(sale.Id) is not null && sale.Request.HasGuarantees ? question : null)
+        switch (Find(sale.Id) is not null ? question : null)
         {
             case ReadyQuestion:
                 _ = _links.Folder.KeyOf(sale.Id);
@@ -176,9 +152,6 @@ internal sealed class BuyerSide
                 return Decrypt(sale, question);
         }
     }
-
-    private bool IsPaymentDue(KnownSale sale, OwnOrder order) =>
-        order.Ordered is not null || sale.Facts.Consents.Count >= sale.Request.Owners || _hurried.ContainsKey(sale.Id);
 
     private SaleAnswer Decrypt(KnownSale sale, SaleQuestion question)
     {
@@ -196,7 +169,7 @@ internal sealed class BuyerSide
         };
     }
 
-    private async Task PayAsync(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets, CancellationToken stop)
+    private async Task PayAsync(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string> secrets, CancellationToken stop)
     {
         var order = Find(sale.Id)!;
         if (order.Ordered is null)
@@ -204,29 +177,20 @@ internal sealed class BuyerSide
             // Persist before paying: after a crash the same terms are resubmitted, and the contract charges for them only once.
             string text = TermsOf(sale, consents, secrets);
             var terms = Sale.Parse(text);
-            var start = new SaleBuyer(terms, _links.Key, _links.Folder.KeyOf(sale.Id), BuyerMemory.None, _ => { }).Start();
 
             // An owner may have listed its dataset after the order.
             var listings = (order.Listings ?? []).UnionBy(await ListingsAsync(sale.Columns, stop), listing => listing.Owner);
             var ofParticipants = new OfferedColumns(listings.Where(listing => terms.Consents.ContainsKey(listing.Owner)));
             if (new ColumnDifferences(ofParticipants, sale.Columns, order.OwnersDifferIn ?? []).RefusalOfUnits is { } refusal)
             {
-                throw sale.Request.HasGuarantees ? new SaleFailedException(refusal) : new InvalidDataException(refusal);
+                throw new SaleFailedException(refusal);
             }
 
-            order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text, start), Listings = [.. listings] });
+            order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text), Listings = [.. listings] });
         }
 
         var ordered = Sale.Parse(order.Ordered!.Terms);
-        if (ordered.Request.HasGuarantees)
-        {
-            await _links.EscrowOf(ordered.Request).OrderAsync(_links.Wallet, EscrowOrder.Of(ordered), stop);
-        }
-        else
-        {
-            await _links.Contract.OrderAsync(_links.Wallet, ordered.Request.Money, ordered.Offer(), stop);
-        }
-
+        await _links.EscrowOf(ordered.Request).OrderAsync(_links.Wallet, EscrowOrder.Of(ordered), stop);
         await _links.Client.OrderAsync(sale.Id, order.Ordered, stop);
     }
 
@@ -234,16 +198,16 @@ internal sealed class BuyerSide
         [.. new OfferedColumns(await _links.Client.TablesAsync(stop)).TablesFor(columns).Where(t => t.Owner != _links.Account)];
 
     /// <summary>Assigns the roles and serialises the terms.</summary>
-    private string TermsOf(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets)
+    private string TermsOf(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string> secrets)
     {
         Account[] owners = [.. consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner).Owner)];
-        if (secrets is not null && !sale.Request.BuyerAssignsRoles)
+        if (sale.Request.BuyerAssignsRoles)
         {
-            owners = RoleDraw.Shuffle(owners, secrets);
+            DrawRoles?.Invoke(owners);
         }
         else
         {
-            (DrawRoles ?? RandomNumberGenerator.Shuffle)(owners);
+            owners = RoleDraw.Shuffle(owners, secrets);
         }
 
         int validators = (sale.Request with { Owners = owners.Length }).Validators;

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using DemoFl.Market;
+using DemoFl.Wire;
 
 namespace DemoFl.Marketplace.Members;
 
@@ -33,10 +34,15 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     /// <param name="contract">The pinned contract address; null on first use.</param>
     /// <param name="member">The member's name and invitation.</param>
     /// <param name="stop">Cancels the request.</param>
-    /// <exception cref="InvalidDataException">The market's contract differs from the pinned one.</exception>
+    /// <exception cref="InvalidDataException">The market's protocol version differs, or its contract has changed.</exception>
     public async Task MeetAsync(Account? contract, MemberFacts member, CancellationToken stop)
     {
         var facts = await CallAsync(HttpMethod.Get, "/v1/market", MarketplaceJson.Default.MarketFacts, stop);
+        if (VersionHeader.Mismatch(facts.ProtocolVersion, "the market", "this member") is { } mismatch)
+        {
+            throw new InvalidDataException(mismatch);
+        }
+
         if (contract is { } expected && expected != facts.Contract)
         {
             throw new InvalidDataException(
@@ -62,7 +68,7 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     public Task<SalesNews> SalesAsync(long after, CancellationToken stop) =>
         CallAsync(
             HttpMethod.Get,
-            FormattableString.Invariant($"/v1/sales?after={after}&wait={SecondsOfPatience}&protocol={MarketFacts.Protocol}"),
+            FormattableString.Invariant($"/v1/sales?after={after}&wait={SecondsOfPatience}"),
             MarketplaceJson.Default.SalesNews,
             stop
         );
@@ -131,6 +137,7 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     private async Task<byte[]> CallAsync(HttpMethod method, string path, CancellationToken stop, byte[]? body = null)
     {
         using var request = new HttpRequestMessage(method, new Uri(market, path));
+        request.Headers.Add(VersionHeader.Name, VersionHeader.Value);
         if (body is not null)
         {
             request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };

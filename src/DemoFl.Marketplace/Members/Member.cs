@@ -164,8 +164,7 @@ public sealed class Member : IAsyncDisposable
             throw new InvalidDataException(refusal);
         }
 
-        draft = draft with { RampsMomentum = offered.AllowsRamp(columns, _links.Client.Facts) };
-        string sale = await _buyer.OrderAsync(draft, offered.NeedsOldOwners(columns, draft.Owners), ownersDifferIn, stop);
+        string sale = await _buyer.OrderAsync(draft, ownersDifferIn, stop);
         _worker.Ring();
         return sale;
     }

@@ -7,6 +7,7 @@ internal sealed class MemberContext(MemberSettings settings, MemberFolder folder
 {
     private Wallet? _wallet;
     private ModelMarket? _contract;
+    private ModelEscrow? _escrow;
 
     public string Name => settings.Name;
 
@@ -26,40 +27,38 @@ internal sealed class MemberContext(MemberSettings settings, MemberFolder folder
     /// <exception cref="MarketAwayException">The market has not answered yet.</exception>
     public ModelMarket Contract => _contract ?? throw Away();
 
-    /// <summary>The second contract; null on a server of release 2.</summary>
-    public ModelEscrow? Escrow { get; private set; }
+    /// <exception cref="MarketAwayException">The market has not answered yet.</exception>
+    public ModelEscrow Escrow => _escrow ?? throw Away();
 
     /// <summary>Whether the market has answered.</summary>
     public bool HasMet => _contract is not null;
 
     /// <exception cref="InvalidDataException">The request names another contract than the market's.</exception>
     public ModelEscrow EscrowOf(ModelRequest request) =>
-        Escrow is { } escrow && escrow.Address == request.Escrow
-            ? escrow
-            : throw new InvalidDataException("The order names a contract that is not this market's.");
+        Escrow.Address == request.Escrow ? Escrow : throw new InvalidDataException("The order names a contract that is not this market's.");
 
     /// <summary>The contract that holds a sale's money.</summary>
     public ModelMarket FundsOf(ModelRequest request) => request.HasGuarantees ? EscrowOf(request).Funds : Contract;
 
-    /// <summary>Connects to the market, pinning its first contract and its chain on first use.</summary>
+    /// <summary>Connects to the market, pinning its contract and its chain on first use.</summary>
     public async Task MeetAsync(CancellationToken stop)
     {
         await client.MeetAsync(folder.Market, new MemberFacts(settings.Name) { Invitation = settings.Invitation }, stop);
         var facts = client.Facts!;
         long? id = folder.ChainId ?? facts.ChainId;
         var chain = client.ChainAt(settings.Ethereum, id);
-        if (id is not null && facts.Escrow is { } deployed)
+        if (id is not null)
         {
             await chain.IdAsync(stop);
-            if (!ModelEscrow.IsCode(await chain.CodeOfAsync(deployed, stop)))
+            if (!ModelEscrow.IsCode(await chain.CodeOfAsync(facts.Escrow, stop)))
             {
-                throw new InvalidDataException($"The code at {deployed} is not DemoFl's escrow contract. Tell the market's operator.");
+                throw new InvalidDataException($"The code at {facts.Escrow} is not DemoFl's escrow contract. Tell the market's operator.");
             }
 
             folder.ChainId ??= id;
         }
 
-        Escrow = facts.Escrow is { } address ? new ModelEscrow(chain, address) : null;
+        _escrow = new ModelEscrow(chain, facts.Escrow);
         if (_wallet is null)
         {
             folder.Market = facts.Contract;

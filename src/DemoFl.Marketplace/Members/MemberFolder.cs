@@ -171,7 +171,7 @@ internal sealed record AgreedSale(string Sale, string Table, SignedText Consent,
 /// <param name="Weights">The model, once it is bought.</param>
 internal sealed record OwnOrder(string Sale, SignedText Request, OrderedSale? Ordered, BuyerMemory Memory, IReadOnlyList<double>? Weights)
 {
-    /// <summary>The trainers' standardised means of the target and the features; null under release 2's rules.</summary>
+    /// <summary>The trainers' standardised means of the target and the features; null for a sale without guarantees.</summary>
     public IReadOnlyList<double>? Means { get; init; }
 
     /// <summary>The listings with the order's columns, up to its payment. They may be withdrawn later. Null if none were stored.</summary>

@@ -34,7 +34,7 @@ internal static class ModelWarnings
             OfDroppedRows(listings, consents, sale.Request.Sample),
         ];
 
-        // Under the first contract, the first error is that of random weights.
+        // In a sale without guarantees, the first error is that of random weights.
         if (sale is { Request.HasGuarantees: true, Agreed: { } terms, Facts.Found: { } found })
         {
             long training = terms.Terms.Trainers.Sum(trainer => terms.Consents[trainer].Rows);

@@ -82,8 +82,7 @@ public sealed record OwnTable(
     }
 
     /// <summary>The public listing, with a rounded row count.</summary>
-    internal SharedTable Shown() =>
-        new(Id, default, "", Name, Schema, Usual, Rounded(Rows - Duplicates)) { Protocol = MarketFacts.Protocol };
+    internal SharedTable Shown() => new(Id, default, "", Name, Schema, Usual, Rounded(Rows - Duplicates));
 
     /// <summary>The consent for some of this dataset's rows. Its row count is the owner's weight in training and validation.</summary>
     internal OwnerConsent WithoutDuplicates(OwnerConsent consent, int rows) =>

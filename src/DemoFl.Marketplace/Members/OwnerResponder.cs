@@ -41,15 +41,14 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
     }
 
     private static bool IsAgreed(Sale terms, AgreedSale agreed) =>
-        terms.Terms.Consents.Contains(agreed.Consent)
-        && (!terms.Request.HasGuarantees || agreed.Draw == RoleDraw.IdOf(terms.Terms.Consents));
+        terms.Terms.Consents.Contains(agreed.Consent) && agreed.Draw == RoleDraw.IdOf(terms.Terms.Consents);
 
     /// <summary>Derives the order's ID from the terms, never from the server's word, and requires that it is funded.</summary>
     /// <exception cref="MarketAwayException">The order has not reached the stage on this member's node, which may lag.</exception>
     private async Task<BigInteger> RequireAsync(Sale terms, ModelMarket.Stage least, CancellationToken stop)
     {
         BigInteger id = EscrowOrder.Of(terms).Id();
-        var stage = await links.FundsOf(terms.Request).StageOfAsync(id, stop);
+        var stage = await links.EscrowOf(terms.Request).Funds.StageOfAsync(id, stop);
         if (stage < least)
         {
             throw new MarketAwayException("Waiting for a sale's payment to appear in the contract.");
@@ -71,7 +70,7 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
         CancellationToken stop
     )
     {
-        if (terms.Request.HasGuarantees && !_roles.ContainsKey(sale.Id))
+        if (!_roles.ContainsKey(sale.Id))
         {
             await RequireAsync(terms, ModelMarket.Stage.Training, stop);
         }
@@ -84,7 +83,7 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
             AttestQuestion step when trainer is not null => trainer.Answer(step),
             ErrorsQuestion errors when validator is not null => validator.Answer(errors),
             CompleteQuestion complete when validator is not null => validator.Answer(complete),
-            ConfirmQuestion confirm when validator?.Agrees(confirm) == true => await ReportAsync(sale, terms, confirm.Found, stop),
+            ConfirmQuestion confirm when validator?.Agrees(confirm) == true => await ReportAsync(terms, confirm.Found, stop),
             _ => new RefusalAnswer("The request does not apply to this owner's role, or the buyer did not sign the results."),
         };
     }
@@ -94,18 +93,9 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
             ? (new SigningTrainer(terms, links.Key, rows), null)
             : (null, new SaleValidator(terms, links.Key, rows));
 
-    private async Task<ConfirmAnswer> ReportAsync(KnownSale sale, Sale terms, Findings found, CancellationToken stop)
+    private async Task<ConfirmAnswer> ReportAsync(Sale terms, Findings found, CancellationToken stop)
     {
-        if (terms.Request.HasGuarantees)
-        {
-            await links.EscrowOf(terms.Request).ReportAsync(links.Wallet, EscrowOrder.Of(terms).Id(), found, stop);
-        }
-        else
-        {
-            BigInteger[] others = [.. found.Others.Select(o => (BigInteger)o)];
-            await links.Contract.FinishAsync(links.Wallet, sale.Facts.Number, found.First, found.Last, others, stop);
-        }
-
+        await links.EscrowOf(terms.Request).ReportAsync(links.Wallet, EscrowOrder.Of(terms).Id(), found, stop);
         return new ConfirmAnswer("");
     }
 }

@@ -8,7 +8,7 @@ namespace DemoFl.Marketplace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OwnerRules
 {
-    /// <summary>The least pay for a completed training, in either role. Under release 2's rules it is not guaranteed.</summary>
+    /// <summary>The least pay for a completed training, in either role.</summary>
     [JsonConverter(typeof(DecimalJson))]
     public BigInteger LeastPay { get; init; }
 
@@ -35,13 +35,12 @@ public sealed record OwnerRules
             return "Your rules exclude this purpose.";
         }
 
-        var pay = request.HasGuarantees ? request.AffordablePay : request.PayOfTrainer;
-        if (pay < LeastPay)
+        if (request.AffordablePay < LeastPay)
         {
             return "It pays less than your rules ask for.";
         }
 
-        if (request.HasGuarantees && request.LargestGuarantee < LeastPay)
+        if (request.LargestGuarantee < LeastPay)
         {
             return "If the model misses its quality threshold, it pays less than your rules ask for. Lower your least pay to take part.";
         }

@@ -7,7 +7,7 @@ namespace DemoFl.Marketplace.Members;
 /// A member's data owner role: lists datasets and consents to requests. Each decision is stored before it takes effect, and holds whether
 /// or not the market answers. Thread-safe.
 /// </summary>
-internal sealed partial class OwnerSide : IDisposable
+internal sealed class OwnerSide : IDisposable
 {
     /// <summary>Orders the decisions, so that a consent cannot overtake a refusal, a withdrawal or a change of rules.</summary>
     private readonly Lock _deciding = new();
@@ -170,13 +170,9 @@ internal sealed partial class OwnerSide : IDisposable
 
         var terms = OwnerConsent.Of(sale.Facts.Request, _links.Account, _links.Name, table.Salt, rows);
         terms = table.WithoutDuplicates(terms, rows.Rows.Count);
-        if (sale.Request.HasGuarantees)
-        {
-            _ = _links.EscrowOf(sale.Request);
-            string secret = RoleDraw.SecretOf(table.Salt.Span, sale.Facts.Request);
-            terms = terms with { LeastPay = table.Rules.LeastPay, Draw = RoleDraw.CommitmentTo(secret) };
-        }
-
+        _ = _links.EscrowOf(sale.Request);
+        string secret = RoleDraw.SecretOf(table.Salt.Span, sale.Facts.Request);
+        terms = terms with { LeastPay = table.Rules.LeastPay, Draw = RoleDraw.CommitmentTo(secret) };
         var consent = SignedText.Of(terms, MarketJson.Default.OwnerConsent, _links.Key);
         var agreed = new AgreedSale(sale.Id, table.Id, consent);
 
@@ -205,8 +201,8 @@ internal sealed partial class OwnerSide : IDisposable
     }
 
     /// <summary>
-    /// Handles a sale update without the user: consents where the policy allows, reports a price that is too low, resends a lost
-    /// consent, and accepts the terms in the first contract. A request that carries a warning always needs a person.
+    /// Handles a sale update without the user: consents where the policy allows, reports a price that is too low, and resends a lost
+    /// consent. A request that carries a warning always needs a person.
     /// </summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
@@ -217,19 +213,12 @@ internal sealed partial class OwnerSide : IDisposable
             {
                 await _links.Client.AgreeAsync(sale.Id, agreed.Consent, stop);
             }
-            else if (
-                sale is { Facts.Stage: SaleStage.Ordered, Request.HasGuarantees: false, Agreed: { } terms }
-                && terms.Consents.TryGetValue(_links.Account, out var own)
-            )
-            {
-                await ConfirmAsync(sale.Facts, terms, own, agreed, stop);
-            }
         }
         else if (MayAgreeUnasked(sale))
         {
             await AgreeAsync(sale, isUnasked: true, stop);
         }
-        else if (_links.Client.Facts.CountsPricedOut() && IsPricedOut(sale))
+        else if (IsPricedOut(sale))
         {
             await _links.Client.ReportPricedOutAsync(sale.Id, stop);
         }
@@ -245,8 +234,10 @@ internal sealed partial class OwnerSide : IDisposable
         var table = TableOf(agreed);
         string path = _links.Folder.RowsOf(table.Id);
         var consent = agreed.Consent.Read(MarketJson.Default.OwnerConsent, c => c.Owner);
-        return Release3Rows.CommittedBy(consent.Data, table.Salt, sale.Columns, columns => table.RowsFor(path, sale.Request, columns))
-            ?? throw new InvalidDataException("The dataset's file has changed since its owner agreed.");
+        var rows = table.RowsFor(path, sale.Request, sale.Columns);
+        return consent.Data.Span.SequenceEqual(DataHash.Of(table.Salt.Span, rows))
+            ? rows
+            : throw new InvalidDataException("The dataset's file has changed since its owner agreed.");
     }
 
     /// <summary>Reveals the secret for one set of consents only. A second draw would let the server choose the outcome.</summary>

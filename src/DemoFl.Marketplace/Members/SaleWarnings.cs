@@ -8,15 +8,17 @@ internal static class SaleWarnings
     /// <summary>The default number of steps, and about the most that a key of the usual length allows.</summary>
     public const int UsualSteps = 100;
 
-    /// <summary>Constant momentum oscillates for this many steps, even with one feature.</summary>
-    private const int OscillatingSteps = 70;
+    private const string Unguarded =
+        "This sale is on the market's first contract. No pay is guaranteed, a model that misses the quality threshold is still handed "
+        + "over, and a refund waits for the deadline. The buyer assigns the roles, and a dishonest buyer or server could read validators' "
+        + "rows.";
 
     /// <summary>The protection that a sale lacks, or null.</summary>
     public static Diagnostic? Of(ModelRequest request)
     {
         if (!request.HasGuarantees)
         {
-            return MarketCodes.NoGuarantees.Of(EarlierMembers.Warning);
+            return MarketCodes.NoGuarantees.Of(Unguarded);
         }
 
         return request.BuyerAssignsRoles
@@ -28,13 +30,12 @@ internal static class SaleWarnings
     /// The steps that bring the RMSE within a few percent of least squares if the features' correlations are about 0.5. The true number
     /// depends on the smallest eigenvalue of X'X, which owners do not disclose.
     /// </summary>
-    public static int StepsFor(int features, bool rampsMomentum) =>
-        Math.Max((int)Math.Ceiling(8 + (8 * Math.Sqrt(features))), rampsMomentum ? 0 : OscillatingSteps);
+    public static int StepsFor(int features) => (int)Math.Ceiling(8 + (8 * Math.Sqrt(features)));
 
     /// <summary>The warning for a buyer who orders too few steps, or null.</summary>
-    public static Diagnostic? OfSteps(int steps, ModelColumns columns, bool rampsMomentum)
+    public static Diagnostic? OfSteps(int steps, ModelColumns columns)
     {
-        int needed = StepsFor(columns.Names.Count - 1, rampsMomentum);
+        int needed = StepsFor(columns.Names.Count - 1);
         string advice = needed > UsualSteps ? "Choose fewer features" : "Order more steps";
         return steps >= needed
             ? null
@@ -54,7 +55,7 @@ internal static class SaleWarnings
             yield break;
         }
 
-        if (OfSteps(request.Steps, sale.Columns, request.RampsMomentum) is { } tooFew)
+        if (OfSteps(request.Steps, sale.Columns) is { } tooFew)
         {
             yield return tooFew;
         }

@@ -63,12 +63,10 @@ internal sealed class MemberRoutes(Member member)
         var offered = await member.OfferedAsync(stop);
         var columns = offered.Choose(request.Target, request.Columns);
         SharedTable[] able = [.. offered.OwnersFor(columns)];
-        bool isOld = member.Links.Escrow is null || offered.NeedsOldOwners(columns, request.Owners ?? able.Length);
         var differences = new ColumnDifferences(offered, columns, request.OwnersDifferIn ?? []);
         Diagnostic?[] checks =
         [
-            isOld ? MarketCodes.NoGuarantees.Of($"An owner or the server has not upgraded. {EarlierMembers.Warning}") : null,
-            SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns, offered.AllowsRamp(columns, member.Links.Client.Facts)),
+            SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns),
             .. differences.Warnings(includesEvident: false),
         ];
         Diagnostic[] found = [.. checks.OfType<Diagnostic>()];

@@ -123,7 +123,7 @@ internal sealed class ViewOfMember(Member member)
             Id = sale.Id,
             Title = request.Title,
             Purpose = request.Purpose,
-            Buyer = request.BuyerName.Replace(EarlierMembers.NameSuffix, "", StringComparison.Ordinal),
+            Buyer = request.PlainBuyerName,
             BuyerAccount = request.Buyer.Address,
             IsBuyerKnown = member.Folder.KnownBuyers.Contains(request.Buyer),
             State = state,
@@ -189,7 +189,7 @@ internal sealed class ViewOfMember(Member member)
 
         // As in the contract: contribution is the leave-one-out increase in error. If all are zero, shares are equal.
         long[]? missed = null;
-        if (sale.Facts.Found is { } found && !agreed.Request.IsLegacy)
+        if (sale.Facts.Found is { } found)
         {
             missed = [.. found.Others.Select(error => Math.Max(0, error - found.Last))];
         }

@@ -109,8 +109,8 @@ internal sealed record RequestView
 /// <param name="Validators">Number of validators among them.</param>
 /// <param name="MarketFee">The server's fee.</param>
 /// <param name="ValidatorFee">Each validator's fee, unless its guarantee is higher.</param>
-/// <param name="Minimum">Each owner's fixed minimum reward; null under release 2's rules.</param>
-/// <param name="Guaranteed">This owner's least pay if the model is sold; null under release 2's rules.</param>
+/// <param name="Minimum">Each owner's fixed minimum reward; null without guarantees.</param>
+/// <param name="Guaranteed">This owner's least pay if the model is sold; null without guarantees.</param>
 /// <param name="LargestError">The quality threshold as an RMSE; null for none.</param>
 /// <param name="Checks">Number of checkpoints.</param>
 /// <param name="Warning">The protections that this sale lacks; null for none.</param>
@@ -128,8 +128,8 @@ internal sealed record TermsView(
 );
 
 /// <param name="Best">The checkpoint that would be sold now; null before the first.</param>
-/// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null under release 2's rules.</param>
-/// <param name="PaidSoFar">The buyer's cost if training ended now; null under release 2's rules.</param>
+/// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null without guarantees.</param>
+/// <param name="PaidSoFar">The buyer's cost if training ended now; null without guarantees.</param>
 /// <param name="Notices">Sentences about absent and dropped participants, and warnings for the buyer.</param>
 /// <param name="Diagnostics">Those warnings and that of the terms, with their codes.</param>
 internal sealed record StatusView(

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Market;
+using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -21,7 +22,7 @@ internal static class MarketRoutes
                 )
             )
             .ExcludeFromDescription();
-        var open = web.MapGroup("/v1");
+        var open = web.MapGroup("/v1").AddEndpointFilter(RequireVersionAsync);
         open.MapGet("/market", () => desk.Facts).WithSummary("The market's metadata. Like the chain, it needs no signature.");
         open.MapPost("/ethereum", (HttpContext http, JsonObject question) => desk.Chain.AnswerAsync(question, http.RequestAborted))
             .WithSummary("Ethereum JSON-RPC endpoint of the contracts' chain.");
@@ -30,7 +31,7 @@ internal static class MarketRoutes
             )
             .WithSummary("Joins the market and sets the caller's display name.");
 
-        var market = web.MapGroup("/v1").AddEndpointFilter((call, next) => AdmitAsync(desk.Members, call, next));
+        var market = open.MapGroup("").AddEndpointFilter((call, next) => AdmitAsync(desk.Members, call, next));
 
         market.MapGet("/tables", () => desk.Members.Tables).WithSummary("Lists the shared datasets.");
         market
@@ -43,8 +44,8 @@ internal static class MarketRoutes
             .WithSummary("Withdraws a dataset.");
 
         market
-            .MapGet("/sales", (HttpContext http, long after = 0, int wait = 0, int protocol = 0) =>
-                NewsAsync(desk, http, after, wait, protocol)
+            .MapGet("/sales", (HttpContext http, long after = 0, int wait = 0) =>
+                desk.Sales.NewsAsync(after, Patience(wait), http.RequestAborted)
             )
             .WithSummary("Long-polls for sales changed since a version.");
         market.MapPost("/sales", (Caller caller, SignedText request) => desk.Ask(caller.Account, request)).WithSummary("Asks for a model.");
@@ -88,6 +89,14 @@ internal static class MarketRoutes
             .WithSummary("Responds to a pending request.");
     }
 
+    /// <summary>A signed call is a member's. Anybody else may read the open routes without stating a version.</summary>
+    private static ValueTask<object?> RequireVersionAsync(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        var headers = call.HttpContext.Request.Headers;
+        string? mismatch = VersionHeader.Mismatch(headers[VersionHeader.Name], "the member", "the market");
+        return mismatch is null || Caller.Of(call.HttpContext) is null ? next(call) : throw new InvalidDataException(mismatch);
+    }
+
     /// <summary>Enforces the roster, and counts the caller as present during its call.</summary>
     private static async ValueTask<object?> AdmitAsync(
         MemberDirectory members,
@@ -110,13 +119,6 @@ internal static class MarketRoutes
         {
             members.Presence.Leave(caller.Account);
         }
-    }
-
-    /// <summary>A member signs its poll, and gets only the sales that it can take part in.</summary>
-    private static async Task<SalesNews> NewsAsync(MarketService desk, HttpContext http, long after, int wait, int protocol)
-    {
-        var news = await desk.Sales.NewsAsync(after, Patience(wait), http.RequestAborted);
-        return Caller.Of(http) is null ? news : news.SeenWith(protocol);
     }
 
     private static TimeSpan Patience(int seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, MostSeconds));

@@ -22,7 +22,7 @@ internal sealed class MarketService : IAsyncDisposable
     {
         _clock = clock;
         Chain = chain;
-        Facts = chain.Facts with { ServerProtocol = MarketFacts.Protocol };
+        Facts = chain.Facts with { ProtocolVersion = Wire.VersionHeader.Value };
         Members = new MemberDirectory(settings, chain.Aggregator.Chain as IOwnChain, roster, clock);
         Sales = new SaleStore(Path.Combine(settings.Folder, "sales"), clock);
         _runner = new SaleRunner(Sales, Questions, Members.Presence, chain, clock, log);
@@ -63,10 +63,15 @@ internal sealed class MarketService : IAsyncDisposable
     public SaleFacts Ask(Account buyer, SignedText request)
     {
         var wanted = request.Read(MarketJson.Default.ModelRequest, r => r.Buyer);
+        if (wanted.Retirement is { } reason)
+        {
+            throw new InvalidDataException(reason);
+        }
+
         wanted.CheckKeyProof();
         wanted.Check();
         _ = new PaillierPublicKey(wanted.Key);
-        if (wanted.Buyer != buyer || wanted.Market != Facts.Contract || (wanted.HasGuarantees && wanted.Escrow != Facts.Escrow))
+        if (wanted.Buyer != buyer || wanted.Market != Facts.Contract || wanted.Escrow != Facts.Escrow)
         {
             throw new InvalidDataException("The request is another buyer's, or for another market.");
         }
@@ -115,7 +120,7 @@ internal sealed class MarketService : IAsyncDisposable
 
             if (!said.Fits(facts.ReadRequest()) || owner == Facts.Aggregator)
             {
-                throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.");
+                throw new InvalidDataException("The consent does not fit the request.");
             }
 
             if (facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped)
@@ -182,43 +187,20 @@ internal sealed class MarketService : IAsyncDisposable
             throw new InvalidDataException("The terms are of another sale, or for another aggregator.");
         }
 
-        if (sale.Request.HasGuarantees && !(there.IsClosed && sale.Terms.Consents.SequenceEqual(there.Consents)))
+        if (!there.IsClosed || !sale.Terms.Consents.SequenceEqual(there.Consents))
         {
             throw new InvalidDataException("The terms name other owners than the draw.");
         }
 
-        if (!ordered.Start.Fits(sale.Key, steps: 0, sale.Order.Columns))
-        {
-            throw new InvalidDataException("The initial model does not match these terms.");
-        }
-
-        var number = sale.Request.HasGuarantees ? EscrowOrder.Of(sale).Id() : await Chain.First.NumberOfAsync(sale.Hash, stop);
-        if (sale.Request.HasGuarantees && await Chain.Escrow.Funds.ConfirmedStageOfAsync(number, stop) == ModelMarket.Stage.None)
+        var number = EscrowOrder.Of(sale).Id();
+        if (await Chain.Escrow.Funds.ConfirmedStageOfAsync(number, stop) == ModelMarket.Stage.None)
         {
             throw new MarketAwayException("The market's node has no confirmed payment for these terms yet.");
         }
 
-        if (number.IsZero)
-        {
-            throw new InvalidDataException("These terms are not paid for in the market's contract.");
-        }
-
         return Sales.Change(id, facts =>
-        {
-            if (facts.Stage == SaleStage.Asking)
-            {
-                Sales.KeepStart(id, ordered.Start);
-            }
-
-            return facts.Stage == SaleStage.Asking
-                ? facts with
-                {
-                    Stage = SaleStage.Ordered,
-                    Terms = ordered.Terms,
-                    Number = number,
-                }
-                : facts;
-        });
+            facts.Stage == SaleStage.Asking ? facts with { Stage = SaleStage.Ordered, Terms = ordered.Terms, Number = number } : facts
+        );
     }
 
     /// <summary>The encrypted model, released only to its buyer after payout.</summary>

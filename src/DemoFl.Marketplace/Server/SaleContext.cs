@@ -25,9 +25,7 @@ internal sealed class SaleContext(string id, SaleStore sales, RequestQueues ques
         using var withdraw = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var answer = questions.PartiesOf(id).AskAsync(who, question, withdraw.Token);
         long asked = clock.GetTimestamp();
-
-        // The first contract cannot refund before the deadline, so its sales wait for the participant's return.
-        while (Request.HasGuarantees)
+        while (true)
         {
             try
             {
@@ -43,8 +41,6 @@ internal sealed class SaleContext(string id, SaleStore sales, RequestQueues ques
                 }
             }
         }
-
-        return await answer;
     }
 
     /// <exception cref="SaleFailedException">A participant is absent or refuses.</exception>
@@ -53,12 +49,12 @@ internal sealed class SaleContext(string id, SaleStore sales, RequestQueues ques
         Task.WhenAll(participants.Select(async who => (await AskAsync(who, question, stop)).Expect<T>(NameOf(who))));
 
     /// <summary>Trains from the last checkpoint, then has the validators report the results to the contract.</summary>
-    public async Task<Findings> TrainAsync(Func<ErrorAt, Task> told, CancellationToken stop)
+    public async Task<Findings> TrainAsync(CancellationToken stop)
     {
         var sale = Sale.Parse(Change(f => f with { Stage = SaleStage.Training }).Terms!);
-        var start = Request.HasGuarantees ? new ModelLineage(sale).Start : sales.StartOf(id);
+        var start = new ModelLineage(sale).Start;
         var course = new SaleCourse(sale, this, sales.ProgressOf(id) ?? SaleProgress.From(start, sale.Models), Keep);
-        var (found, signature) = await course.RunAsync(told, stop);
+        var (found, signature) = await course.RunAsync(stop);
         Change(f => f with { Found = found });
         await AskAllAsync<ConfirmAnswer>(sale.Terms.Validators, new ConfirmQuestion(found, signature), stop);
         return found;

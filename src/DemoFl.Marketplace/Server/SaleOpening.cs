@@ -2,7 +2,7 @@ using DemoFl.Market;
 
 namespace DemoFl.Marketplace.Desk;
 
-/// <summary>Takes a sale on the second contract from consents to payment: readiness check, draw of roles, and the buyer's order.</summary>
+/// <summary>Takes a sale from consents to payment: readiness check, draw of roles, and the buyer's order.</summary>
 internal sealed class SaleOpening(SaleContext sale, Wallet aggregator)
 {
     /// <exception cref="SaleFailedException">The sale cannot start.</exception>

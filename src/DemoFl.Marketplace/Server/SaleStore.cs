@@ -9,8 +9,7 @@ namespace DemoFl.Marketplace.Desk;
 internal sealed class SaleStore
 {
     private const string FactsFile = "sale.json",
-        ProgressFile = "models.json",
-        StartFile = "start.json";
+        ProgressFile = "models.json";
 
     private readonly string _folder;
     private readonly ConcurrentDictionary<string, Entry> _sales = [];
@@ -91,12 +90,6 @@ internal sealed class SaleStore
             return changed;
         }
     }
-
-    /// <summary>A sale's initial model.</summary>
-    public SealedModel StartOf(string id) => Read(Path.Combine(_folder, id, StartFile), MarketplaceJson.Default.SealedModel);
-
-    public void KeepStart(string id, SealedModel start) =>
-        Write(Path.Combine(_folder, id, StartFile), start, MarketplaceJson.Default.SealedModel);
 
     /// <summary>The aggregator's checkpoint; null before training starts.</summary>
     public SaleProgress? ProgressOf(string id) =>

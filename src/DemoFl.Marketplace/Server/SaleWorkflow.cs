@@ -8,16 +8,14 @@ namespace DemoFl.Marketplace.Desk;
 /// Drives one sale to its end. Each action follows from the order's stage in the contract, so the workflow resumes after a restart, a
 /// transaction of unknown outcome or a reorganisation.
 /// </summary>
-internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProvider clock, ILogger log)
+internal sealed class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Timers are limited to about seven weeks.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(40);
 
-    private bool HasGuarantees => sale.Request.HasGuarantees;
-
-    private ModelMarket Contract => HasGuarantees ? chain.Escrow.Funds : chain.First;
+    private ModelMarket Contract => sale.Request.HasGuarantees ? chain.Escrow.Funds : chain.First;
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -31,9 +29,12 @@ internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, 
             }
             else if (facts.Stage == SaleStage.Stopped && stage is not null)
             {
-                // The first contract refunds only after the deadline, and counts whole seconds.
-                bool mayRefund = HasGuarantees || sale.TimeLeft < -Pause;
+                bool mayRefund = sale.Request.IsRefundable(sale.TimeLeft);
                 await (mayRefund ? Contract.GiveBackAsync(chain.Aggregator, facts.Number, stop) : Task.Delay(Pause, clock, stop));
+            }
+            else if (sale.Request.Retirement is { } reason)
+            {
+                Abort(reason);
             }
             else if (sale.TimeLeft is var left && left > TimeSpan.Zero)
             {
@@ -52,7 +53,7 @@ internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, 
         end.CancelAfter(limit);
         try
         {
-            await (HasGuarantees ? OnSecondContractAsync(stage, end.Token) : OnFirstContractAsync(stage, end.Token));
+            await TakeStepAsync(stage, end.Token);
         }
         catch (Exception e) when (e is SaleFailedException or ContractRefusalException)
         {
@@ -68,7 +69,7 @@ internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, 
         }
     }
 
-    private async Task OnSecondContractAsync(Stage? stage, CancellationToken stop)
+    private async Task TakeStepAsync(Stage? stage, CancellationToken stop)
     {
         if (stage is null)
         {
@@ -80,7 +81,7 @@ internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, 
         }
         else
         {
-            await chain.Escrow.SettleAsync(chain.Aggregator, sale.Facts.Number, await sale.TrainAsync(_ => Task.CompletedTask, stop), stop);
+            await chain.Escrow.SettleAsync(chain.Aggregator, sale.Facts.Number, await sale.TrainAsync(stop), stop);
         }
     }
 

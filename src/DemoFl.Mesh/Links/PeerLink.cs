@@ -105,9 +105,15 @@ public sealed class PeerLink(
         {
             try
             {
-                using var call = new V1.Institution.InstitutionClient(new GuardedInvoker(Connection.Control)).Speak(cancellationToken: _stop.Token);
+                var client = new V1.Institution.InstitutionClient(new GuardedInvoker(Connection.Control));
+                using var call = client.Speak(new Metadata { { VersionHeader.Name, VersionHeader.Value } }, cancellationToken: _stop.Token);
                 await call.RequestStream.SayInTimeAsync(new Word { Greeting = Greet?.Invoke() ?? greeting }, _stop.Token);
                 await call.ResponseStream.MoveNextInTimeAsync(_stop.Token);
+                if (VersionHeader.Mismatch(await call.ResponseHeadersAsync, peer.Name, "this member") is { } mismatch)
+                {
+                    throw new RpcException(new Status(StatusCode.FailedPrecondition, mismatch));
+                }
+
                 await TalkAsync(call);
             }
             catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException or IOException)

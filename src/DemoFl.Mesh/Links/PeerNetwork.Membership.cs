@@ -14,11 +14,8 @@ public sealed partial class PeerNetwork
     /// <summary>Sent to the peers at every beat.</summary>
     internal ServerView? View { get; set; }
 
-    /// <summary>A peer's last view; null before it has spoken, and if its release cannot change the membership.</summary>
+    /// <summary>A peer's last view; null before it has spoken.</summary>
     internal ServerView? ViewOf(NodeId peer) => Has(peer) ? _views.GetValueOrDefault(peer) : null;
-
-    /// <summary>Whether a peer has spoken, and its release cannot change the membership.</summary>
-    internal bool HasFixedMembership(NodeId peer) => _views.TryGetValue(peer, out var view) && view is null;
 
     internal IEnumerable<Peer> Peers => _links.Values.Select(l => l.Peer);
 

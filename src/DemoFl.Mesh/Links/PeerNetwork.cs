@@ -17,7 +17,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, HashSet<NodeId>> _reaches = new();
     private readonly ConcurrentDictionary<NodeId, long> _lastHeard = new();
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
-    private readonly ConcurrentDictionary<NodeId, bool> _resumeJobs = new();
     private readonly ConcurrentDictionary<NodeId, uint> _ledgerSteps = new();
     private readonly Func<Peer, PeerLink> _open;
     private readonly EnvelopeQueue _queue;
@@ -55,9 +54,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// <summary>What this member tells the others of their agreement; set before <see cref="Start"/>, and null where nobody asks.</summary>
     public Func<(long Agreed, bool Counts)>? Agreement { get; set; }
 
-    /// <summary>Whether this member announces only what release 3 did; for tests of a rolling upgrade.</summary>
-    internal bool PosesAsRelease3 { get; set; }
-
     /// <summary>This member's <see cref="V1.Standing.LedgerStep"/>, which every heartbeat carries.</summary>
     internal uint LedgerStep { get; set; }
 
@@ -88,9 +84,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
     /// <summary>What another said last of how it stands; null before it has said anything.</summary>
     public PeerSign? SignOf(NodeId peer) =>
         _lastHeard.TryGetValue(peer, out long heard) && _agreements.TryGetValue(peer, out var said) ? new PeerSign(_clock.GetElapsedTime(heard), said.Agreed, said.Lacked, said.Counts) : null;
-
-    /// <summary>Whether a peer's release can resume jobs, by its last word; null before it has said anything.</summary>
-    internal bool? ResumesJobs(NodeId peer) => _resumeJobs.TryGetValue(peer, out bool resumes) ? resumes : null;
 
     /// <summary>Tells another institution's consensus. May be lost, and is not sent by way of others: who coordinates must reach a majority itself.</summary>
     public void Tell(NodeId peer, ConsensusFrame message) => Tell(peer, new Word { Consensus = message });
@@ -154,7 +147,6 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         _agreements[peer] = (agreed, Math.Max(0, (Agreement?.Invoke().Agreed ?? 0) - agreed), standing.Counts);
         _lastHeard[peer] = _clock.GetTimestamp();
         _views[peer] = standing.View;
-        _resumeJobs[peer] = standing.ResumesJobs;
         _ledgerSteps[peer] = standing.LedgerStep;
         _reaches[peer] = [.. Field.List(standing.Reaches, "standing.reaches", ConsensusRules.MaxMembers, id => Field.Node(id, "standing.reaches"))];
         if (standing.Finished)
@@ -197,7 +189,7 @@ public sealed partial class PeerNetwork : IAsyncDisposable
         return new Standing
         {
             Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts,
-            ResumesJobs = !PosesAsRelease3, View = PosesAsRelease3 ? null : View, LedgerStep = LedgerStep,
+            View = View, LedgerStep = LedgerStep,
         };
     }
 

@@ -2,6 +2,7 @@ using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.V1;
+using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 
@@ -23,7 +24,7 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             return Refused(StatusCode.Unimplemented, "The method is not available to any role.");
         }
 
-        return rule.RoleFor(http.Connection.RemoteIpAddress, isRunning: run is not null) switch
+        var refusal = rule.RoleFor(http.Connection.RemoteIpAddress, isRunning: run is not null) switch
         {
             Role.Anyone => null,
             Role.Node => RefusalOfNode(run!.Sessions.Find(http.Request.Headers[SessionTable.TokenHeader].ToString()), origin),
@@ -33,6 +34,23 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             Role.Operator => RefusalOfUser(http, origin, AccessRole.Administrator),
             _ => current.Absence(),
         };
+        return refusal ?? RefusalOfVersion(http, rule);
+    }
+
+    /// <summary>Clients show a denial as it is, and members report a failed precondition as an error and call less often.</summary>
+    private static RpcException? RefusalOfVersion(HttpContext http, AccessRule rule)
+    {
+        string? stated = http.Request.Headers[VersionHeader.Name];
+        if (rule.Running is Role.Viewer or Role.Analyst or Role.Operator)
+        {
+            string? text = VersionHeader.Mismatch(stated, "the client", "the server");
+            return text is null ? null : Refused(StatusCode.PermissionDenied, text);
+        }
+
+        bool isGreeting = http.Request.Path == AccessTable.Greeting;
+        return isGreeting && VersionHeader.Mismatch(stated, "the calling member", "the called member") is { } reason
+            ? Refused(StatusCode.FailedPrecondition, reason)
+            : null;
     }
 
     private RpcException? RefusalOfNode(Session? session, CallOrigin origin)

@@ -8,6 +8,9 @@ namespace DemoFl.Relay.Access;
 /// </summary>
 internal static class AccessTable
 {
+    /// <summary>The first call between two institutions, or two servers of a cluster.</summary>
+    public const string Greeting = "/demofl.v1.Institution/Speak";
+
     /// <summary>By the method's path.</summary>
     public static readonly FrozenDictionary<string, AccessRule> Rules = new Dictionary<string, AccessRule>
     {
@@ -26,7 +29,7 @@ internal static class AccessTable
         ["/demofl.v1.AccessTokens/Create"] = new(Idle: Role.Operator, Running: Role.Operator),
         ["/demofl.v1.AccessTokens/List"] = new(Idle: Role.Operator, Running: Role.Operator),
         ["/demofl.v1.AccessTokens/Revoke"] = new(Idle: Role.Operator, Running: Role.Operator),
-        ["/demofl.v1.Institution/Speak"] = new(Idle: Role.Institution, Running: Role.Institution),
+        [Greeting] = new(Idle: Role.Institution, Running: Role.Institution),
         ["/demofl.v1.Institution/Carry"] = new(Idle: Role.Institution, Running: Role.Institution),
         ["/demofl.v1.Institution/Fetch"] = new(Idle: Role.Institution, Running: Role.Institution),
         ["/demofl.v1.Institution/Consider"] = new(Idle: Role.Institution, Running: Role.Institution),
@@ -36,7 +39,6 @@ internal static class AccessTable
         ["/demofl.v1.Jobs/Resume"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Delete"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Drive"] = new(Idle: Role.Analyst, Running: Role.Analyst),
-        ["/demofl.v1.Jobs/Submit"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/List"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/demofl.v1.Jobs/Projects"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/demofl.v1.Jobs/Show"] = new(Idle: Role.Viewer, Running: Role.Viewer),

@@ -12,7 +12,6 @@ internal sealed class ReaderPolicy(ServerSettings settings, CurrentRun current, 
     private IEnumerable<(string Name, ServerView View)> Servers => current.Servers?.Warnings.Views ?? [];
 
     /// <summary>Stores the service's default in the job's settings, so that changing that default leaves the job as it is.</summary>
-    /// <exception cref="JobRefusedException">A server of the cluster would show the job to every user.</exception>
     public void Apply(JobEntry job)
     {
         // A failover to a server that lacks the option must not publish the next job.
@@ -20,11 +19,6 @@ internal sealed class ReaderPolicy(ServerSettings settings, CurrentRun current, 
         if (isDefault && JobReaders.TextIn(job.Settings) == JobReaders.Auto)
         {
             job.Settings[JobKeyNames.Readers] = JobReaders.Author;
-        }
-
-        if (JobAccess.IsRestricted(job) && Servers.FirstOrDefault(server => !server.View.HasPrivateJobs).Name is { } earlier)
-        {
-            throw new JobRefusedException($"{earlier} runs an earlier release, which would show a private job to every user. Upgrade it.");
         }
     }
 

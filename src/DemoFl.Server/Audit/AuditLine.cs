@@ -85,7 +85,7 @@ internal static class AuditLine
     public static byte[] Linked(ReadOnlySpan<byte> entry, ChainLink before) =>
         [.. entry[..^1], .. Encoding.ASCII.GetBytes($",\"n\":{before.Number + 1},\"prev\":\"{before.Hash}\"}}\n")];
 
-    /// <summary>Its number and what it says of the line before it; null for an object without them, as earlier releases wrote.</summary>
+    /// <summary>Its number and what it says of the line before it; null for an object without them.</summary>
     /// <exception cref="JsonException">This is no line of an audit.</exception>
     public static (long Number, Hash256 Previous)? LinkOf(ReadOnlySpan<byte> line)
     {

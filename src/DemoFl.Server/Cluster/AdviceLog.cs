@@ -13,10 +13,9 @@ internal sealed class AdviceLog(TimeProvider clock, Action<string> log, Action<D
 
     /// <param name="problem">The reason that a server list is not followed, or null.</param>
     /// <param name="step">The current step of a membership change, or null.</param>
-    /// <param name="tokenWarning">A warning about the admin tokens, or null.</param>
-    public void Update(string? problem, string? step, string? tokenWarning)
+    public void Update(string? problem, string? step)
     {
-        string? text = problem ?? step ?? tokenWarning;
+        string? text = problem ?? step;
         if (step is null)
         {
             _settledAt = clock.GetTimestamp();
@@ -45,11 +44,6 @@ internal sealed class AdviceLog(TimeProvider clock, Action<string> log, Action<D
         if (problem is not null)
         {
             return ServerCodes.ListNotFollowed;
-        }
-
-        if (step is null)
-        {
-            return ServerCodes.AdminTokensDiffer;
         }
 
         return clock.GetElapsedTime(_settledAt) < Patience ? null : ServerCodes.MembershipStalled;

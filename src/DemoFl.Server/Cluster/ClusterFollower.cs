@@ -283,12 +283,6 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <param name="changed">The job's new record; null if a job was deleted.</param>
     private void ApplyJobChange(JobEntry? changed)
     {
-        // A coordinator of release 2 replicates no final report.
-        if (changed is { Results.Count: 0 } && JobStore.IsOver(changed) && Replica?.Job.Number == changed.Number)
-        {
-            Replica.End(changed.State == JobState.Succeeded, changed.Reason);
-        }
-
         if (!_committed.IsOpen)
         {
             CloseReplica();

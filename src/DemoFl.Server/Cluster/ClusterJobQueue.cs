@@ -111,7 +111,7 @@ internal sealed class ClusterJobQueue : IClusterWork
     {
         string sha256 = hash.ToString();
         var listed = Store.All.SelectMany(job => StoredFilesWith(sha256, job));
-        var known = listed.Concat(_catalog.SuspendedFiles).Concat(_catalog.FinalStates);
+        var known = listed.Concat(_catalog.SuspendedFiles);
         foreach (var file in known)
         {
             if (file.Hash == hash)
@@ -136,7 +136,7 @@ internal sealed class ClusterJobQueue : IClusterWork
     public Arrival Bring()
     {
         // Only this server has the files, and another may become the coordinator.
-        foreach (var adopted in Store.All.Select(new JobResults(Store, _desk).Adopt).OfType<JobEntry>())
+        foreach (var adopted in Store.All.Select(new JobAdoption(Store, _desk).Adopt).OfType<JobEntry>())
         {
             Store.Take(adopted);
         }

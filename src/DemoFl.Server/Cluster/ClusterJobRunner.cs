@@ -32,7 +32,7 @@ internal sealed class ClusterJobRunner(
         var run = catalog.SuspendedRun(entry.Number);
         if (entry is { ResumedUnixMs: > 0, RoundsWanted: > 0 } && run.Count == 0 && follower.Job != entry.Number)
         {
-            // A snapshot that an earlier release wrote lacks the journal, and a new run would spend a privacy budget again.
+            // Without the journal, a new run would spend a privacy budget again.
             throw new JobRefusedException("this server has no run of the job to resume");
         }
 

@@ -36,15 +36,7 @@ internal sealed class ClusterOrigin : IDisposable
         var listed = FoundingOf(settings.Servers);
         var stored = Peek(path);
         bool isSameWork = stored is not null && stored.Job == purpose.Text && stored.ModelHash == Field.Of(purpose.Start);
-        _founding = isSameWork && !stored!.Founders.IsEmpty ? FoundingOf(ServerLists.Parse(stored.Founders.Span)) : listed;
-        if (isSameWork && stored!.Run != _founding.Greeting.Run)
-        {
-            throw new InvalidDataException(
-                $"{path} was written by an earlier release, with another server list than that of --cluster. "
-                    + "Start this server once with its previous list; then change the servers by a list with a higher version."
-            );
-        }
-
+        _founding = isSameWork ? FoundingOf(StoredFounders.In(stored!, path, listed.Servers, listed.Greeting.Run)) : listed;
         (Log, var progress) = ConsensusJournal.OpenOrCreate(
             path,
             new RunCreated
@@ -86,7 +78,7 @@ internal sealed class ClusterOrigin : IDisposable
 
     public PeerList Founders => _founding.Servers;
 
-    /// <summary>The part of the greeting that all servers must share. It is the same as in releases without membership change.</summary>
+    /// <summary>The part of the greeting that all servers must share.</summary>
     public Greeting Greeting => _founding.Greeting;
 
     /// <summary>Attaches the cluster's components. Called once, before the links start.</summary>

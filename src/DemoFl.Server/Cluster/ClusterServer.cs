@@ -90,7 +90,6 @@ public sealed partial class ClusterServer : IAsyncDisposable
             Clock = clock,
         };
         _peers = new PeerHost(place, _origin.Greeting, ReportReachable, loggers) { Greet = _origin.Greet, IsClusterPort = true };
-        _peers.Others.PosesAsRelease3 = settings.PosesAsRelease3;
         var staged = new StagedFiles(settings.Server.Folder);
         _files = new ClusterFiles(work, staged, _peers.Others, _failure, _logger, _stop.Token);
 

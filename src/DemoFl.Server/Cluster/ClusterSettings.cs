@@ -39,9 +39,6 @@ public sealed record ClusterSettings
     /// <summary>How long to linger for servers that have not seen the end of the run; 10 s by default.</summary>
     public TimeSpan Farewell { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <inheritdoc cref="Mesh.Links.PeerNetwork.PosesAsRelease3"/>
-    internal bool PosesAsRelease3 { get; init; }
-
     /// <summary>This server's entry in the list, or null.</summary>
     public Peer? Self => Servers.Members.FirstOrDefault(m => m.PublicKey.Span.SequenceEqual(Server.Key.PublicKey.Span));
 

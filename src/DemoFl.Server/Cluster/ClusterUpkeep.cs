@@ -25,7 +25,7 @@ internal sealed partial class ClusterUpkeep(
     private readonly AdviceLog _advice = new(clock, text => Say(logger, text), logger.ReportAgain);
     private Task _sharing = Task.CompletedTask;
 
-    /// <summary>The state of a membership change, or a warning about the list or the tokens; from any thread.</summary>
+    /// <summary>The state of a membership change, or a warning about the list; from any thread.</summary>
     public string? Advice => _advice.Text;
 
     public ClusterWarnings Warnings { get; } = new(settings, others, follower);
@@ -40,7 +40,7 @@ internal sealed partial class ClusterUpkeep(
             var target = Update();
             var self = settings.Self!.Id;
             await steering.UpdateFoundersAsync();
-            if (loop.Standing.Coordinator == self && follower.HasBegun && !settings.PosesAsRelease3)
+            if (loop.Standing.Coordinator == self && follower.HasBegun)
             {
                 // The loop checks this server's own files.
                 var haveFiles = others.Reached.Where(peer => others.ViewOf(peer) is { HasFiles: true }).Append(self);
@@ -66,7 +66,7 @@ internal sealed partial class ClusterUpkeep(
             KeptJobs = (uint)(settings.Server.KeptJobs ?? int.MaxValue),
             PrivateJobs = settings.Server.HasPrivateJobs,
         };
-        _advice.Update(steering.Problem, steering.Progress, adminTokens.Advice);
+        _advice.Update(steering.Problem, steering.Progress);
         foreach (var warning in Warnings.Update())
         {
             logger.ReportAgain(warning);

@@ -59,7 +59,7 @@ internal sealed class ClusterWarnings(ClusterSettings settings, PeerNetwork othe
 
     private Diagnostic? OfRetention()
     {
-        var limits = Views.Where(server => server.View.KeptJobs > 0).ToLookup(server => server.View.KeptJobs, server => server.Name);
+        var limits = Views.ToLookup(server => server.View.KeptJobs, server => server.Name);
         var listed = limits.Select(limit => $"{(limit.Key == int.MaxValue ? "all" : $"{limit.Key}")} at {string.Join(" and ", limit)}");
         return limits.Count > 1
             ? ServerCodes.RetentionDiffers.Of(

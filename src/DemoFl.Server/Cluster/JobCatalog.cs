@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
-using Google.Protobuf;
 
 namespace DemoFl.Relay.Cluster;
 
@@ -36,9 +35,6 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         _jobs
             .Where(j => !JobStore.IsOver(j.Job))
             .SelectMany(j => LargeFile.Of(j.Job.Number, j.Run.LastOrDefault()?.RunSnapshot?.LastCommit));
-
-    /// <summary>The final states of recent jobs, which servers of release 2 fetch instead of result files.</summary>
-    public IEnumerable<LargeFile> FinalStates => _jobs.Where(job => !job.ModelHash.IsEmpty).Select(FinalState);
 
     /// <summary>Strips the server-local folder from a job for replication.</summary>
     public static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
@@ -148,32 +144,16 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         return brought;
     }
 
-    private static LargeFile FinalState(SharedJob job)
-    {
-        var hash = Wire.Field.Hash(job.ModelHash, "model_hash");
-        return new LargeFile(job.Job.Number, LargeFileKind.State, job.Round, hash);
-    }
-
     private string JournalOf(JobEntry job) => Path.Combine(store.FolderOf(job.Number), RunFiles.Journal);
 
     private SharedJob WithRun(JobEntry job)
     {
-        if (JobFolder.ProgressIn(store.FolderOf(job.Number)) is not { } progress)
+        if (JobStore.IsOver(job) || JobFolder.ProgressIn(store.FolderOf(job.Number)) is not { } progress)
         {
             return new SharedJob { Job = Shared(job) };
         }
 
-        if (!JobStore.IsOver(job))
-        {
-            return new SharedJob { Job = Shared(job), Run = { Journal.Peek(JournalOf(job)).Records[0], JournalSnapshot.Of(progress) } };
-        }
-
-        return new SharedJob
-        {
-            Job = Shared(job),
-            Round = progress.LastCommit?.Round ?? 0,
-            ModelHash = progress.LastCommit?.ModelHash ?? ByteString.Empty,
-        };
+        return new SharedJob { Job = Shared(job), Run = { Journal.Peek(JournalOf(job)).Records[0], JournalSnapshot.Of(progress) } };
     }
 
     private void Take(JobEntry job)

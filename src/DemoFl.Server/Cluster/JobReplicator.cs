@@ -23,8 +23,6 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(20);
 
-    public bool HasEarlierServer => _group?.Others.Peers.Any(server => IsEarlier(server.Id)) == true;
-
     public async Task RequireCoordinatorAsync(CancellationToken cancellation)
     {
         var group = _group ?? throw new RpcException(new Status(StatusCode.Unavailable, "This server is still starting. Try again."));
@@ -70,24 +68,6 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
 
     public bool HasRun(uint number) => _group!.Catalog.SuspendedRun(number).Count > 0;
 
-    /// <summary>A server of an earlier release keeps the job as ended, and drops its journal from the snapshots that it sends.</summary>
-    public string? ObjectionToResuming()
-    {
-        var voters = _group!.Follower.Members.Current.Voters;
-        foreach (var server in voters.Where(voter => voter.Id != settings.Self!.Id))
-        {
-            switch (_group.Others.ResumesJobs(server.Id))
-            {
-                case false:
-                    return $"{server.Name} runs an earlier release, which would keep the job as ended. Upgrade it";
-                case null:
-                    return $"{server.Name} has not been reached, and may run an earlier release. Start it";
-            }
-        }
-
-        return null;
-    }
-
     public Task DeleteAsync(uint number) => AgreeAsync(new ClusterNote { JobDeleted = number });
 
     public Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> files, CancellationToken cancellation) =>
@@ -114,18 +94,13 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
         {
             var client = new V1.Institution.InstitutionClient(new GuardedInvoker(_group!.Others.LinkTo(server).Connection.Control));
             var answer = await client.ConsiderAsync(job, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
-            string release = IsEarlier(server) ? " runs an earlier release, and until it is upgraded" : "";
-            return answer.Reason.Length == 0
-                ? null
-                : $"{_group.Follower.Members.NameOf(server)}{release} cannot run this job: {answer.Reason}";
+            return answer.Reason.Length == 0 ? null : $"{_group.Follower.Members.NameOf(server)} cannot run this job: {answer.Reason}";
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
             return null;
         }
     }
-
-    private bool IsEarlier(NodeId server) => _group!.Others.ResumesJobs(server) == false;
 
     private Task AgreeAsync(ClusterNote note) => _group!.Loop.AgreeAsync(new Agreement.Noted(note.ToByteArray()));
 

@@ -19,8 +19,7 @@ internal sealed class MembershipRules(NodeId self, PeerNetwork others)
     /// <summary>The reason that a newer list cannot be proposed now, or null.</summary>
     /// <param name="list">The list.</param>
     /// <param name="voters">The voters of the latest configuration.</param>
-    /// <param name="isFirst">Whether the log has no configuration yet, so that a server's release may not know that entry.</param>
-    public string? ObjectionTo(PeerList list, IReadOnlyList<Peer> voters, bool isFirst)
+    public string? ObjectionTo(PeerList list, IReadOnlyList<Peer> voters)
     {
         bool Stays(Peer voter) => list.Members.Any(m => m.Id == voter.Id);
         if (!voters.Any(Stays))
@@ -37,13 +36,7 @@ internal sealed class MembershipRules(NodeId self, PeerNetwork others)
             return $"old and new servers together exceed {ConsensusRules.MaxMembers}, or their addresses are too long. Change fewer";
         }
 
-        if (!isFirst)
-        {
-            return null;
-        }
-
-        var objections = voters.Where(v => v.Id != self).Select(v => ReleaseOf(v, Stays(v)));
-        return objections.FirstOrDefault(objection => objection is not null);
+        return null;
     }
 
     /// <summary>The next step of a committed change, or null if there is none.</summary>
@@ -64,18 +57,5 @@ internal sealed class MembershipRules(NodeId self, PeerNetwork others)
         return committed.Leaving.FirstOrDefault() is { } leaving
             ? $"{leaving.Name} is removed once a majority of the remaining servers is reachable and has all files"
             : null;
-    }
-
-    /// <summary>A server that leaves and is down never reads the new entry, so it does not hold the change up.</summary>
-    private string? ReleaseOf(Peer voter, bool stays)
-    {
-        if (others.ViewOf(voter.Id) is not null || (!stays && !others.Reaches(voter.Id)))
-        {
-            return null;
-        }
-
-        return others.HasFixedMembership(voter.Id)
-            ? $"{voter.Name} runs an earlier release, which cannot change the membership. Upgrade it{(stays ? "" : ", or stop it")}"
-            : $"{voter.Name} has not been reached, and may run an earlier release. Start it, or leave it out of the list";
     }
 }

@@ -62,17 +62,14 @@ internal sealed class MembershipSteering(
         Connect([.. current.All, .. pending.All, .. ahead, .. _listed.Version > current.Version ? _listed.Members : []]);
         IsRemoved = IsDroppedBy([View(), .. views]);
 
-        // Versions that change only sites or people leave the log as it is, so that earlier releases can still read it.
+        // Until the servers first change, a version that changes only sites or people needs no log entry.
         var newest = Newest(views, pending.Version);
         newest =
             latest is null && newest?.Members.Select(Addressed).ToHashSet().SetEquals(current.Wanted.Select(Addressed)) == true
                 ? null
                 : newest;
-        string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters, isFirst: latest is null);
-
-        // A new server cannot judge the voters' releases before it has met them.
-        bool waits = objection is not null && pending.Voters.Any(m => m.Id == _self);
-        Problem = waits ? $"Version {newest!.Version} of the server list waits: {objection}." : AnyListProblem();
+        string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters);
+        Problem = objection is null ? AnyListProblem() : $"Version {newest!.Version} of the server list waits: {objection}.";
         string? step = _rules.ProgressOf(current);
         Progress = step is null ? null : $"The servers are changing to version {current.Version} of their list: {step}.";
         return newest is null || objection is not null ? null : MembershipRules.TargetOf(newest, pending.Voters);
@@ -92,7 +89,7 @@ internal sealed class MembershipSteering(
             Members = { members.Current.All.Select(m => Field.Of(m.Id)) },
         };
 
-    /// <summary>Within one version, a server that has left never returns. An older version may predate this server's joining.</summary>
+    /// <summary>Within one version, a server that has left never returns. A lower version may precede this server's joining.</summary>
     private bool IsDroppedBy(ServerView[] views)
     {
         ulong newest = views.Max(v => v.Version);

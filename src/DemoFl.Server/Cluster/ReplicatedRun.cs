@@ -249,12 +249,7 @@ internal sealed class ReplicatedRun
             return;
         }
 
-        var finished = new SharedJob
-        {
-            Job = job,
-            Round = latest?.LastCommit?.Round ?? known.Round,
-            ModelHash = latest?.LastCommit?.ModelHash ?? known.ModelHash,
-        };
+        var finished = new SharedJob { Job = job };
         if (job.State != JobState.Succeeded)
         {
             // A server's own copy may lag behind, and a resumed run must not use a round number twice.

@@ -85,7 +85,7 @@ internal sealed class RunReplica : IDisposable
         }
         catch (JsonException)
         {
-            // Written by a later release. The run does not depend on it.
+            // The run does not depend on its report.
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class RunReplica : IDisposable
         var here = RunProgress.Replay(Journal.Peek(journal).Records, journal);
         if (job.Number > 0 && here.LastCommit is null)
         {
-            // Nothing is lost. A coordinator of release 2 starts a suspended job afresh.
+            // Nothing is lost.
             return;
         }
 

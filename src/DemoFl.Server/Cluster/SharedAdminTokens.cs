@@ -25,14 +25,6 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
         where hash is { IsEmpty: false }
         select hash;
 
-    /// <summary>A warning while differing tokens cannot be shared, or null.</summary>
-    public string? Advice =>
-        EarlierServer is { } name && Wanted() is not null
-            ? $"The servers' admin tokens differ, and cannot be shared until {name} is upgraded. Give all servers the same token file."
-            : null;
-
-    private string? EarlierServer => members.Current.All.FirstOrDefault(m => others.HasFixedMembership(m.Id))?.Name;
-
     /// <summary>Whether another server has announced this hash, whether or not it is committed.</summary>
     public bool IsAnnounced(ByteString hash)
     {
@@ -41,7 +33,7 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
     }
 
     /// <summary>The entry that a coordinator should propose now, or null.</summary>
-    public ClusterNote? Change() => EarlierServer is null && Wanted() is { } tokens ? new ClusterNote { AdminTokens = tokens } : null;
+    public ClusterNote? Change() => Wanted() is { } tokens ? new ClusterNote { AdminTokens = tokens } : null;
 
     /// <summary>The tokens that should be committed; null if they are.</summary>
     private AdminTokens? Wanted()

@@ -136,7 +136,7 @@ internal sealed class CurrentRun
         return run.Job > 0 && isOver ? throw Absence() : run;
     }
 
-    /// <summary>The error for calls while there is no run. Release 1 nodes retry; newer nodes also try the other servers.</summary>
+    /// <summary>The error for calls while there is no run. Nodes retry, and try the other servers.</summary>
     public RpcException Absence() => Absence("No run is coordinated here now", _coordinator);
 
     /// <summary>The same error with another cause. Neither side warns of it, because a node that stays asks again after each run.</summary>

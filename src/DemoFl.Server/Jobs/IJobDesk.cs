@@ -8,7 +8,7 @@ public interface IJobDesk
     /// <exception cref="JobRefusedException">They do not make a job here.</exception>
     Job Make(IReadOnlyDictionary<string, string> settings);
 
-    /// <summary>Makes the job for a run folder, which may hold a run that an earlier release began.</summary>
+    /// <summary>Makes the job for a run folder, which may hold a stored run.</summary>
     /// <exception cref="JobRefusedException">The settings do not make a job here.</exception>
     Job Make(IReadOnlyDictionary<string, string> settings, string folder) => Make(settings);
 
@@ -47,15 +47,11 @@ public interface IJobDesk
 }
 
 /// <summary>A job's valid settings.</summary>
-/// <param name="Settings">With the defaults of all other keys, so that a later release reads the same job.</param>
+/// <param name="Settings">With the defaults of all other keys, so that the job stays the same when a default changes.</param>
 /// <param name="ServerResources">The keys, apart from inputs, that make the server open a path or an address, with their paths.</param>
 /// <param name="Make">Makes the job for a run folder.</param>
 internal sealed record ParsedJob(
     IReadOnlyDictionary<string, string> Settings,
     Func<IReadOnlyList<(string Key, string? Path)>> ServerResources,
     Func<string, Job> Make
-)
-{
-    /// <summary>The settings for a cluster with a server of release 3, which rejects newer keys even at their defaults.</summary>
-    public IReadOnlyDictionary<string, string> ReleasedSettings { get; init; } = Settings;
-}
+);

@@ -23,12 +23,6 @@ internal interface IJobReplicator
     /// <summary>Whether the committed state has the journal of a failed or stopped job.</summary>
     bool HasRun(uint number);
 
-    /// <summary>Whether another server ran an earlier release when it was last heard.</summary>
-    bool HasEarlierServer { get; }
-
-    /// <summary>The reason that not every server can follow a resumed job, or null.</summary>
-    string? ObjectionToResuming();
-
     /// <summary>Commits a job's deletion, and applies it to the store.</summary>
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     Task DeleteAsync(uint number);

@@ -7,16 +7,16 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>The coordinator's background work on finished jobs.</summary>
-internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults results, Listener listener)
+internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobAdoption adoption, Listener listener)
 {
     private readonly ILogger _logger = listener.Loggers.CreateLogger<JobHousekeeping>();
 
-    /// <summary>Adopts the finished jobs of earlier releases, and then applies the retention limit after every change.</summary>
+    /// <summary>Migrates the records of the finished jobs, and then applies the retention limit after every change.</summary>
     public async Task RunAsync(JobEntry[] finished, CancellationToken stop)
     {
         foreach (var job in finished)
         {
-            await TryAsync(job, () => store.ChangeAsync(job.Number, results.Adopt));
+            await TryAsync(job, () => store.ChangeAsync(job.Number, adoption.Adopt));
         }
 
         while (keptJobs is { } kept)

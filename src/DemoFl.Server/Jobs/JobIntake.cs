@@ -31,7 +31,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         {
             Name = sent.Name,
             Request = sent.Request,
-            Settings = { (store.Cluster is { HasEarlierServer: true } ? _parsed.ReleasedSettings : _parsed.Settings).ToDictionary() },
+            Settings = { _parsed.Settings.ToDictionary() },
         };
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)

@@ -43,13 +43,14 @@ internal sealed class JobLoop(
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(leaving);
         var jobs = store.All;
         var finished = Array.FindAll(jobs, JobStore.IsOver);
-        var keeper = new JobHousekeeping(settings.KeptJobs, store, _results, listener);
+        var adoption = new JobAdoption(store, desk);
+        var keeper = new JobHousekeeping(settings.KeptJobs, store, adoption, listener);
         var housekeeping = Task.Run(() => keeper.RunAsync(finished, ended.Token), CancellationToken.None);
         try
         {
             foreach (var job in jobs.Where(job => !JobStore.IsOver(job)))
             {
-                await _disk.RepeatAsync(() => store.ChangeAsync(job.Number, _results.Adopt), leaving);
+                await _disk.RepeatAsync(() => store.ChangeAsync(job.Number, adoption.Adopt), leaving);
             }
 
             while (true)

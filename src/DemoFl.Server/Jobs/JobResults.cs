@@ -5,7 +5,7 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>Turns a job's folder into its final results, and lists them in its record. Nothing writes to the folder afterwards.</summary>
-internal sealed partial class JobResults(JobStore store, IJobDesk desk)
+internal sealed class JobResults(JobStore store, IJobDesk desk)
 {
     /// <summary>The results that a resumed run goes on writing.</summary>
     private static readonly string[] Continued = [RunFiles.Best, RunReport.FileName, JobFolder.Events];
@@ -64,7 +64,7 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
         return WithResults(job, folder, checkpoint, damaged);
     }
 
-    private static JobEntry WithResults(JobEntry job, string folder, string? checkpoint, params string[] damaged) =>
+    public static JobEntry WithResults(JobEntry job, string folder, string? checkpoint, params string[] damaged) =>
         new(job) { Results = { JobFolder.ResultsIn(folder, checkpoint).Except(damaged).Select(name => JobFolder.Describe(folder, name)) } };
 
     /// <summary>A job that ends while it waits has no run that would complete its report.</summary>

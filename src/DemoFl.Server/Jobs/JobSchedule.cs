@@ -10,7 +10,7 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
 {
-    /// <summary>The wait for nodes that may still join. Those of earlier releases poll every 5 s at the slowest.</summary>
+    /// <summary>The wait for nodes that may still join.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
 
     /// <summary>Queries keep other jobs from their next round for at most this long, plus one query.</summary>
@@ -193,7 +193,9 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
 
     /// <summary>Whether enough nodes are online for the job to begin. One that has begun, or may settle, can do with fewer.</summary>
     private static bool Fits(JobEntry job, SiteCensus sites) =>
-        job.RoundsCommitted > 0 || job.Parties <= sites.Count || job.Settings.ContainsKey(Coordinator.JobKeyNames.SettleAfter);
+        job.RoundsCommitted > 0 || job.Parties <= sites.Count || MaySettle(job);
+
+    private static bool MaySettle(JobEntry job) => job.Settings.GetValueOrDefault(Coordinator.JobKeyNames.SettleAfter, "none") != "none";
 
     /// <summary>A driver may call for hours, so its job yields between two calls once it has had a burst to itself.</summary>
     private JobEntry? ChallengerOfDriven(TurnState turn, JobEntry[] waiting, JobEntry[] ready)

@@ -125,11 +125,6 @@ internal sealed partial class JobStore
                 throw new JobRefusedException($"Only a failed or stopped job can be resumed, and the state of job {number} is {state}.");
             }
 
-            if (Cluster?.ObjectionToResuming() is { } objection)
-            {
-                throw new JobRefusedException($"Job {number} cannot be resumed yet: {objection}, or use `demofl job retry {number}`.");
-            }
-
             // Resuming withdraws the results, which may hold the only intact copy of the model.
             if (DamagedSourceOf(job) is { } damaged)
             {

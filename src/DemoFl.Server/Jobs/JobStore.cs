@@ -174,7 +174,7 @@ internal sealed partial class JobStore
     /// <summary>The files that clients may download.</summary>
     public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job)
     {
-        var files = Listed(job).Concat(JobResults.Unlisted(job, FolderOf(job.Number)));
+        var files = Listed(job).Concat(JobAdoption.Unlisted(job, FolderOf(job.Number)));
         return [.. files.Where(file => JobFolder.IsPublished(file.Name))];
     }
 

@@ -37,9 +37,6 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
 
     private Func<string, string?> ExclusionOf { get; init; } = _ => null;
 
-    public override Task<JobEntry> Submit(JobSubmission request, ServerCallContext context) =>
-        QueueAsync(Caller.Of(context), "submit", "", _ => Task.FromResult(request), context.CancellationToken);
-
     public override Task<JobEntry> Upload(IAsyncStreamReader<JobUpload> requestStream, ServerCallContext context) =>
         QueueAsync(
             Caller.Of(context), "submit", "", intake => intake.ReceiveAsync(requestStream, context.CancellationToken),
@@ -148,7 +145,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
 
     public override async Task Follow(JobNumber request, IServerStreamWriter<JobEventLine> responseStream, ServerCallContext context)
     {
-        await using var lines = new KeptStream<JobEventLine>(request.KeepAlive ? keepAlives : null, responseStream, _ => { }, context.CancellationToken);
+        await using var lines = new KeptStream<JobEventLine>(keepAlives, responseStream, _ => { }, context.CancellationToken);
         string told = "";
         for (long offset = 0; ; context.CancellationToken.ThrowIfCancellationRequested())
         {

@@ -3,7 +3,7 @@ using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>The nodes that are online: those that say so, and those of earlier releases that joined a run lately. Not thread-safe.</summary>
+/// <summary>The nodes that are online: those that stand by, and those that have only joined a run lately. Not thread-safe.</summary>
 internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
 {
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);

@@ -115,8 +115,7 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
     private void TellWithoutPresence(LiveRun run, string[] sites)
     {
         string[] transient = [.. sites.Except(current.Presence.Online.Select(node => node.Name))];
-        var listening = run.Sessions.All.Where(session => session.Has(Capabilities.HearsOfExposure));
-        foreach (var session in listening.Where(session => transient.Contains(session.Credentials.Name)))
+        foreach (var session in run.Sessions.All.Where(session => transient.Contains(session.Credentials.Name)))
         {
             session.Send(new ServerFrame { PartyExposed = new PartyExposed { BySecondJob = true } });
         }

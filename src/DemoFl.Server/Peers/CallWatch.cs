@@ -1,6 +1,7 @@
 using System.Globalization;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
+using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -24,6 +25,7 @@ internal sealed class CallWatch(HostLimits limits, AccessGate access, AuditLog a
         var connection = http.Features.GetRequiredFeature<PeerConnection>();
         var origin = new CallOrigin(connection, _unjoinedCalls);
         http.Items[CallOrigin.Key] = origin;
+        http.Response.Headers[VersionHeader.Name] = VersionHeader.Value;
         connection.CallBegan();
         try
         {

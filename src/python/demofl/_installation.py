@@ -11,7 +11,9 @@ import os
 import re
 import site
 import sys
-from typing import Any, Dict, List, Optional
+from typing import Any, Dict, List, Mapping, Optional
+
+from ._protocol import VERSION
 
 _COMPARISONS = {"==": operator.eq, "!=": operator.ne, "<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 
@@ -75,6 +77,7 @@ def describe(requirements: List[str]) -> Dict[str, Any]:
     parts = [os.path.join(sys.prefix, part) for part in ("bin", "lib", "lib64", "pyvenv.cfg")]
     needed = [*parts, sys.base_prefix, sys.executable, package, *sites]
     return {
+        "protocol": str(VERSION),
         "executable": sys.executable,
         "folders": sorted({form for path in needed if os.path.exists(path) for form in (path, os.path.realpath(path))} - {"/"}),
         "searchPath": search,
@@ -92,5 +95,12 @@ def main(arguments: List[str]) -> None:
     print(json.dumps(describe(arguments)))
 
 
+def require_stated_version(environment: Mapping[str, str]) -> None:
+    """A node that states its protocol version compares it with this package's."""
+    if "DEMOFL_PROTOCOL" not in environment:
+        sys.exit(f"The protocol versions differ: this package speaks version {VERSION}, and the node states none. Upgrade the node")
+
+
 if __name__ == "__main__":
+    require_stated_version(os.environ)
     main(sys.argv[1:])

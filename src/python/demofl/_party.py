@@ -1,6 +1,6 @@
 """One party's trainer process for ``demofl run --trainer``.
 
-Arguments: FILE.py:NAME, and the start file to write or an empty one. The environment gives the rest, so that an older package ignores it.
+Arguments: FILE.py:NAME, and the start file to write or an empty one. The environment gives the rest.
 """
 
 from __future__ import annotations

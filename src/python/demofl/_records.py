@@ -7,7 +7,7 @@ import difflib
 from typing import Any, Dict, FrozenSet, Iterable, List, Mapping, Tuple
 
 from ._codes import CODES, RETIRED
-from ._compatibility import is_interrupted_fit
+from ._migration import is_interrupted_fit
 from .diagnostics import Diagnostic
 from .errors import Error
 
@@ -51,7 +51,7 @@ def known_codes(names: Iterable[str]) -> FrozenSet[str]:
 
 
 def from_json(fields: Mapping[str, Any]) -> Diagnostic:
-    """The code may be one of a later release."""
+    """The code need not be a declared one."""
     return Diagnostic(
         fields["code"], fields.get("severity", "warning"), fields.get("audience", "owner"), fields.get("subject", ""), fields["text"],
         fields.get("ignored", False))
@@ -63,7 +63,7 @@ def to_json(diagnostic: Diagnostic) -> Dict[str, Any]:
 
 
 def listed_in(stored: Mapping[str, Any]) -> List[Diagnostic]:
-    """The diagnostics of a report or a result. An earlier release's has only texts."""
+    """The diagnostics of a report or a result. A stored one may have only texts."""
     if "diagnostics" in stored:
         return list(map(from_json, stored["diagnostics"]))
     return list(map(_of_text, stored.get("warnings", [])))

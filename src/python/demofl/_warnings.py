@@ -75,8 +75,7 @@ def warn(code: str, subject: str, text: str, category: Type[Warning] = RunWarnin
 def warn_without_raising(code: str, subject: str, text: str, usual_with: str = "") -> None:
     """No filter turns this warning into an exception.
 
-    Under an epsilon, a call that failed because of the party's data would tell the server about that data. A finding that earlier
-    releases only logged must not start to end runs either.
+    Under an epsilon, a call that failed because of the party's data would tell the server about that data.
     """
     deliver(Notice(diagnostic_of(code, subject, text), may_raise=False, usual_with=usual_with))
 

@@ -18,7 +18,7 @@ _Function = TypeVar("_Function", bound=Callable[..., Any])
 _ATTRIBUTE = "_demofl_mark"
 _ALL_ENTRIES = ""
 
-_site_key: Optional[int] = 0
+_site_key = 0
 """The number that the node derives from its site's name, which the runner sets. Outside a job it is 0."""
 
 
@@ -91,8 +91,6 @@ def rng(seed: int) -> np.random.Generator:
     """
     if isinstance(seed, bool) or not isinstance(seed, numbers.Real) or not 0 <= float(seed) < math.inf or seed % 1:
         raise ValueError(f"demofl.rng takes an integer that is not negative, not {seed!r}")
-    if _site_key is None:
-        raise RuntimeError("demofl.rng needs a newer program demofl than this node's. Upgrade the node.")
     return np.random.Generator(np.random.PCG64(np.random.SeedSequence(int(seed), spawn_key=(_site_key,))))
 
 

@@ -119,7 +119,7 @@ class SklearnTrainer:
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
         if TOTALS in parameters and self._is_exact and plan.index > 1 and not self._pooled().has_run(parameters):
-            # An older node does not tell the job's keys, and no node tells a trainer that has restarted.
+            # The node does not tell the job's keys to a trainer that has restarted.
             averaged.check(self.estimator, self._data, "the solver's tensors were not averaged exactly", "remove job keys such as compress")
             self._is_exact = False
         if TOTALS in parameters and self._is_exact:

@@ -42,10 +42,10 @@ class Job:
     """The job keys by which the next model differs from the exact mean of all parties' models, such as ``fraction`` or ``compress``."""
 
     run: str = ""
-    """Identifies the run, also after a resume. Empty from an older node."""
+    """Identifies the run, also after a resume."""
 
     keys: Optional[Tuple[str, ...]] = None
-    """The job keys that the job sets explicitly, such as ``lr`` or ``weight-decay``. None from an older node or server."""
+    """The job keys that the job sets explicitly, such as ``lr`` or ``weight-decay``. None if they are unknown."""
 
     frozen_fingerprint: str = field(default="", repr=False)
     """The start file's fingerprint of its class names and of the frozen weights that it leaves out; empty if it has none."""
@@ -80,7 +80,7 @@ class Plan:
 
     index: int = 0
     """1 for the first training round. Only committed training rounds count, so a repeated round has the same index. In an evaluation, the
-    number of training rounds that the model has had. Equal to ``round`` where an older node or server sends none."""
+    number of training rounds that the model has had. Equal to ``round`` if the caller gives none."""
 
     rounds: int = 0
     """The job's total of training rounds; 0 if unknown."""

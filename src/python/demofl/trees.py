@@ -51,7 +51,7 @@ def encode(booster: Any, table: Any) -> np.ndarray:
         raise ValueError("The model has no DemoFl schema. Load the model.json or model.ubj of a run.")
     table = collected(table)
     features = {}
-    # In a model with origins, a note that earlier releases cannot parse precedes the JSON.
+    # In a model with origins, a note may precede the JSON.
     stored = json.loads(task[task.index("{"):])
     for field in stored["schema"]["fields"]:
         parts: Dict[str, Any] = {f"{field['name']} {part.capitalize()}": _DATE_PARTS[part] for part in field.get("parts", [])}

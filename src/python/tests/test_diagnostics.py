@@ -16,6 +16,7 @@ from test_warnings import MODEL, fixed_rate, warnings_of
 import demofl
 from demofl import __main__
 from demofl._codes import CODES
+from demofl._command.program import ask
 from demofl._records import FIT_INTERRUPTED, diagnostic_of, listed_in, to_json
 from demofl._serving.summary import warn_of_unlisted
 from demofl._warnings import JobWarnings, Notice, sent_to, warn
@@ -60,6 +61,13 @@ def calls():
 
 def issued_in(caught):
     return [warning.message.diagnostic for warning in caught if warning.category is demofl.RunWarning]
+
+
+def test_a_program_that_states_no_protocol_version_must_be_upgraded(monkeypatch):
+    monkeypatch.setenv("DEMOFL", shlex.join([sys.executable, "-IS", "-c", "import sys; sys.exit(f'Unknown option {sys.argv[-1]}.')"]))
+
+    with pytest.raises(demofl.Error, match="states none. Upgrade the program"):
+        ask("status")
 
 
 def test_every_code_of_the_package_is_declared():

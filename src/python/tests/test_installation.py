@@ -27,6 +27,12 @@ def test_only_site_functions_start_on_windows(monkeypatch, capsys):
         _installation.main(["numpy"])
 
 
+def test_a_node_that_states_no_protocol_version_is_told_to_upgrade():
+    _installation.require_stated_version({"DEMOFL_PROTOCOL": "2"})
+    with pytest.raises(SystemExit, match="the node states none. Upgrade the node"):
+        _installation.require_stated_version({})
+
+
 def test_versions_are_found_by_the_name_of_a_package_or_of_its_module(tmp_path):
     for name, module in (("renal", "renal.py"), ("kidney_tools", "kidney/__init__.py")):
         (tmp_path / f"{name}-1.4.dist-info").mkdir()

@@ -8,6 +8,7 @@ import pytest
 
 import demofl
 from demofl._site_functions import value_file, values
+from demofl._site_functions.arrays import array_of
 
 SITES = """
 import sys, demofl
@@ -41,7 +42,7 @@ def ask(tmp_path):
     environment = {"PYTHONPATH": os.path.dirname(demofl.__path__[0])}
     with subprocess.Popen(command, cwd=tmp_path, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as runner:
         def send(**request):
-            value_file.write(tmp_path / "request", request)
+            value_file.write(tmp_path / "request", {"siteKey": array_of(1), **request})
             print(file=runner.stdin, flush=True)
             log = ""
             for line in runner.stdout:
@@ -88,9 +89,7 @@ def test_every_exported_name_exists_and_none_hides_open():
     assert set(demofl.__all__) <= set(dir(demofl)) and "open" not in names and demofl.open is not open
 
 
-def test_declared_functions_do_not_run_for_a_node_that_checks_no_arguments(ask, tmp_path):
+def test_a_functions_declarations_reach_the_node(ask, tmp_path):
     (tmp_path / "code/sites.py").write_text("import demofl\n@demofl.summed(x=demofl.formula)\ndef f(path, x, y=0): return 1")
-    assert "would not check them" in ask(op="load", table=None, path="p")[0]["detail"]
-    assert ask(op="call", function="f", kind="summed", arguments={"x": "q()"}, layout=None)[0]["fault"] == "unknown-function"
-    (function,) = ask(op="load", table=None, path="p", checksArguments="1")[0]["functions"]
+    (function,) = ask(op="load", table=None, path="p")[0]["functions"]
     assert [(parameter["name"], parameter.get("kind")) for parameter in function["parameters"]] == [("x", "formula"), ("y", None)]

@@ -44,7 +44,8 @@ def load(tmp_path, monkeypatch):
         imports = "import demofl, helper, os, random, tempfile, numpy as np, pandas as pd"
         (tmp_path / "sites.py").write_text(f"{imports}\n{start}\n@demofl.summed\ndef f(t):\n    {body}\n")
         runner = Runner()
-        assert "functions" in runner.answer({"op": "load", "table": SAMPLE, "path": None, "isSample": array_of(is_sample)})
+        assert "functions" in runner.answer(
+            {"op": "load", "siteKey": array_of(1), "table": SAMPLE, "path": None, "isSample": array_of(is_sample)})
 
         def call(op="call", salt=None, key=1, salted=None):
             request = {"op": op, "function": "f", "kind": "summed", "arguments": {}, "layout": None, "saltedSeeds": salted}
@@ -194,7 +195,6 @@ def test_a_sites_generator_follows_from_the_seed_and_the_site(load):
     call = load("return demofl.rng(7.0).random()", is_sample=False)
 
     assert call(key=1)["result"] == np.random.default_rng(np.random.SeedSequence(7, spawn_key=[1])).random() != call(key=2)["result"]
-    assert "Upgrade the node" in call(key=None)["detail"]
     for seed in (None, -1, 0.5, "7", float("nan")):
         with pytest.raises(ValueError, match="not negative"):
             functions.rng(seed)

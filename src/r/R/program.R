@@ -8,6 +8,10 @@ how_to_get <- paste(
 # For long commands: events carry a line for people, and the command ends with this R session, even if that is killed.
 follow_flags <- c("--with-text", "--exit-with-input")
 
+# The package and the program must speak the same version of their protocol.
+protocol_flag <- "--package-protocol"
+protocol_version <- 2L
+
 program_command <- function() {
   named <- Sys.getenv("DEMOFL")
   if (!nzchar(named)) {
@@ -26,7 +30,7 @@ program_command <- function() {
 
 # The child has a session of its own, so it does not get a terminal's Ctrl-C: R decides what stops.
 start_program <- function(arguments, diagnostics) {
-  words <- c(program_command(), arguments, "--json", "--diagnostics=json")
+  words <- c(program_command(), arguments, "--json", "--diagnostics=json", paste0(protocol_flag, "=", protocol_version))
   process <- tryCatch(
     processx::process$new(words[1], unmarked(words[-1]), stdin = "|", stdout = "|", stderr = "|", encoding = "UTF-8"),
     error = function(error) fail("Cannot start ", words[1], ". ", how_to_get, "\n", conditionMessage(error))
@@ -98,6 +102,12 @@ check_exit <- function(program, reason = NULL) {
   }
   lines <- c(utils::tail(program$messages, 40), sprintf("The job failed: %s.", reason))
   text <- if (length(lines) > 0) paste(lines, collapse = "\n") else paste0("The program demofl ended with exit code ", code, ".")
+  if (grepl(protocol_flag, text, fixed = TRUE)) {
+    text <- paste0(
+      "The protocol versions differ: this package speaks version ", protocol_version, ", and the program demofl states none. ",
+      "Upgrade the program. ", how_to_get
+    )
+  }
   # The caller wrote an argument, and not --set.
   for (setting in grep("^--set=", program$arguments, value = TRUE)) {
     text <- sub(paste0(sub("=", " ", setting), ": "), "", text, fixed = TRUE)

@@ -36,7 +36,7 @@ load_result <- function(folder, diagnostics) {
   result
 }
 
-# A result of an earlier release has only the texts of its warnings.
+# A stored result may have only the texts of its warnings.
 stored_diagnostics <- function(stored) {
   if (!is.null(stored[["diagnostics"]])) {
     return(stored[["diagnostics"]])

@@ -426,7 +426,7 @@ read_texts <- function(file, count) {
 read_name <- function(file, codes) {
   code <- read_items(file, "integer")
   if (!code %in% codes) {
-    refuse_value("A file of values has the unknown code ", code, ". Use the same release of the program and of its R package.")
+    refuse_value("A file of values has the unknown code ", code, ". The file is damaged.")
   }
   names(codes)[codes == code]
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting.Nodes;
@@ -83,44 +82,19 @@ public sealed class JobCodeTests : CodeFolderTests
         await job;
     }
 
+    /// <summary>The roll call of a job that waits is a request of the other type.</summary>
     [SandboxFact]
-    public async Task Job_WithAnEarlierNode_TrainsOnlyWhereOwnersAcceptUnsignedTerms()
+    public async Task Job_ThatWaitsForLostParties_SignsItsTermsInEveryRequest()
     {
         Pack(Trainer);
-        var warnings = new ConcurrentBag<Diagnostic>();
-        DiagnosticSink.Current = new DiagnosticSink(warnings.Add);
         await using var federation = await StandingFederation.StartAsync(Folder);
-        Start(federation, "alice");
-        Start(federation, "bob", new OwnerPolicy { SignedCode = false });
-        Start(federation, "carol", new OwnerPolicy { SignedCode = false });
-        var refused = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        federation.AtAlice = happened => _ = happened is Protocol.NodeEvent.Declined declined && refused.TrySetResult(declined.Reason);
+        Array.ForEach(StandingFederation.Names, name => Start(federation, name));
 
-        // The roll call of a job that waits is a request of the other type.
         var job = RunAsync(federation, 1, "schema=none on-party-lost=wait");
         await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
         Array.ForEach(Requests, request => Approve(request));
+
         Assert.NotNull(await job);
-
-        using var first = await StartWithEarlierPartyAsync(2);
-        Assert.Contains("put `signed-code: false` into the policy", await refused.Task.WaitAsync(Timeouts.Hang), StringComparison.Ordinal);
-        federation.Suspend();
-        Assert.Null(await job);
-        Assert.DoesNotContain(warnings, warning => warning.Code == "code-terms-unsigned");
-
-        // Release 7 wrote no mark.
-        Array.ForEach(Directory.GetFiles(Folder["state"], "*.asked", SearchOption.AllDirectories), File.Delete);
-        using var second = await StartWithEarlierPartyAsync(3);
-        Assert.NotNull(await job);
-        Assert.Contains("alice", Assert.Single(warnings, warning => warning.Code == "code-terms-unsigned").Text, StringComparison.Ordinal);
-
-        async Task<EarlierParty> StartWithEarlierPartyAsync(uint number)
-        {
-            job = RunAsync(federation, number, "schema=none parties=4 key-deadline=1s");
-            var party = new EarlierParty(federation.Address);
-            await party.JoinAsync($"earlier-{number}");
-            return party;
-        }
     }
 
     [SandboxFact]
@@ -259,8 +233,6 @@ public sealed class JobCodeTests : CodeFolderTests
         await ApproveCommand.Create().RefusesAsync([run.Terms.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
         Approve(Requests[0]);
         run.Permit.Require();
-        File.Delete(Assert.Single(Directory.GetFiles(Folder["state"], "*.asked", SearchOption.AllDirectories)));
-        Assert.False(Hosting.Code.UnsignedCode.IsAccepted(new OwnerPolicy { SignedCode = true }, run));
 
         var open = host with { Data = host.Data with { Code = Settings with { Sandbox = SandboxKind.None } } };
         await using var unconfined = CodeAt(open);

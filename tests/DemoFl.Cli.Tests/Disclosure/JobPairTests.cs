@@ -19,7 +19,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
 
     /// <summary>A node asks its interpreter for this at every start of code, which takes longer than the job.</summary>
     private static readonly Lazy<Task<(int ExitCode, string Output, string Error)>> Installation = new(() =>
-        Interpreter.RunAsync("-B", "-m", "demofl._installation")
+        Interpreter.RunAsync("-B", "-c", "from demofl._installation import main; main([])")
     );
 
     private static readonly JobKind[] Kinds = Enum.GetValues<JobKind>();

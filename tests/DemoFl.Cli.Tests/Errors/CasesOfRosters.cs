@@ -14,7 +14,7 @@ internal static class CasesOfRosters
             [.. ServerLine(f), "--roster", Signed(f, text => text[..^100])],
         [$"{Invalid}'s signature does not match: it was changed after it was signed."] = f =>
             [.. NodeLine(f), "--roster", Signed(f, text => text.Replace("version 1", "version 2", StringComparison.Ordinal))],
-        [$"{Invalid}'s first four lines are damaged, or are those of a later release."] = f =>
+        [$"{Invalid}'s first four lines are damaged, or have an unknown format."] = f =>
             ["roster", "publish", Signed(f, text => text[1..])],
         [$"{Invalid} has more than {{n}} bytes."] = f => ["roster", "publish", Signed(f, text => text.PadRight(SignedRoster.MaxSize))],
         [$"{Invalid} is not signed."] = f => ["roster", "publish", Public(f)],

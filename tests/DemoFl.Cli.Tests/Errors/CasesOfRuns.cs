@@ -72,7 +72,7 @@ internal static class CasesOfRuns
             f => [.. NodeLine(f), "--page", "0.0.0.0:0"],
         ["There is no steward '{name}' in {folder}. `demofl node steward` lists them."] =
             f => ["node", "steward", "maria", "--remove", "--state", f.Path],
-        ["No such node of this release has run with the state folder {folder}. Check --config and --name."] =
+        ["No such node has run with the state folder {folder}. Check --config and --name."] =
             f => ["node", "pause", "--name", "nobody", "--state", StateOf(f, "north")],
         ["Several nodes share the state folder: {names}. Choose one with --name."] =
             f => ["node", "pause", "--state", StateOf(f, "north", "south")],

@@ -253,7 +253,7 @@ public sealed partial class KitTests : ConfiguredTests
         certificate = chain.Certificate;
         const string Behind =
             "A server has roster version {version}, which this folder lacks, and cannot send it. "
-            + "Upgrade the server, or copy the file in its folder run/rosters over {file} and review the changes with --dry-run.";
+            + "Copy the file in its folder run/rosters over {file} and review the changes with --dry-run.";
 
         await RefusesAsync(Behind, "kit", "issue", Federation);
 

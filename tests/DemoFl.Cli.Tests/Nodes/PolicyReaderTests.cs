@@ -54,7 +54,8 @@ public sealed class PolicyReaderTests : FolderTests
         {
             bool isDefault =
                 (key, value) is ("standardize" or "training" or "plans" or "projects" or "lead", "true")
-                    or ("hybrid-keys" or "fixed-parties", "false");
+                    or ("fixed-parties", "false")
+                    or ("hybrid-keys" or "signed-code", _);
             Assert.Equal(isDefault, Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 

@@ -25,10 +25,6 @@ internal sealed class Demofl : RunningProgram
 
     public static Started StartProcess(string[] arguments) => StartProgram(Started.Host, [TestedProgram.Path, .. arguments]);
 
-    /// <summary>Likewise, of another release, whose files are in this folder.</summary>
-    public static Started StartRelease(string folder, string line, params string[] more) =>
-        StartProgram(Started.Host, [Path.Combine(folder, Path.GetFileName(TestedProgram.Path)), .. line.Split(' '), .. more]);
-
     /// <summary>Likewise, with more in its environment.</summary>
     public static Started StartProcess(IReadOnlyDictionary<string, string> environment, string line, params string[] more) =>
         StartProgram(Started.Host, [TestedProgram.Path, .. line.Split(' '), .. more], environment);

@@ -80,7 +80,7 @@ public sealed class ClusterTokenTests
             Sha256 = TokenRules.HashOf(name),
         };
 
-    private static CallOptions As(string token) => new(new Metadata { { "authorization", $"Bearer {token}" } });
+    private static CallOptions As(string token) => ServerCluster.As(token);
 
     private static Task<StatusCode> SignInAsync(OneOfServers server, string token) =>
         CallAsync(server.Address!, tokens => tokens.ListAsync(new AccessTokenListRequest(), As(token)));

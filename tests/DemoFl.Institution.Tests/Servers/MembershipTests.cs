@@ -77,28 +77,6 @@ public sealed class MembershipTests
         Assert.NotEqual(JobState.Unspecified, StateOf(cluster.Servers[3].Folder, 1));
     }
 
-    [Fact]
-    public async Task NewerList_WhileAServerRunsAnEarlierRelease_WaitsUntilThatOneStops()
-    {
-        await using var cluster = ServerCluster.Taking(4, new StubDesk());
-        cluster.List(1, Founders, Founders);
-        await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1));
-        cluster.PosesAsRelease3 = true;
-        await cluster.StartAsync(2);
-        cluster.PosesAsRelease3 = false;
-        await CoordinatorAsync(cluster);
-
-        cluster.List(2, [0, 1, 2, 3], 0);
-        await AdvisesAsync(cluster, 1, "Version 2 of the server list waits: s2 runs an earlier release");
-        cluster.List(3, [0, 1, 3], 0, 3);
-        await cluster.StartAsync(3);
-        await AdvisesAsync(cluster, 1, "Upgrade it, or stop it.");
-        Assert.Empty(cluster.Servers[1].Events.All.OfType<ClusterEvent.Members>());
-
-        await cluster.Servers[2].StopAsync();
-        await VotersAsync(cluster, 1, "s0 s1 s3");
-    }
-
     private static async Task<ServerCluster> FoundAsync(int servers)
     {
         var cluster = ServerCluster.Taking(servers, new StubDesk());

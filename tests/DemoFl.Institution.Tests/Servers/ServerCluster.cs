@@ -61,9 +61,6 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>The tasks that nodes answer besides training.</summary>
     public Dictionary<string, IPartySubject> Subjects { get; } = [];
 
-    /// <summary>Whether each server takes the others for release 3.</summary>
-    public bool PosesAsRelease3 { get; set; }
-
     /// <summary>Index of the running server that reports itself as coordinator.</summary>
     public int Coordinator =>
         Enumerable
@@ -92,11 +89,12 @@ internal sealed class ServerCluster : IAsyncDisposable
     public async Task<T> AskAsync<T>(Uri server, Func<V1.Jobs.JobsClient, CallOptions, AsyncUnaryCall<T>> question)
     {
         using var connection = new ServerConnection(server, tlsAuthority: null);
-        return await question(
-            new V1.Jobs.JobsClient(connection.Control),
-            new CallOptions(new Metadata { { "authorization", $"Bearer {OperatorsToken}" } })
-        );
+        return await question(new V1.Jobs.JobsClient(connection.Control), As(OperatorsToken));
     }
+
+    /// <summary>A client's call with an access token.</summary>
+    public static CallOptions As(string token) =>
+        new(new Metadata { { Wire.VersionHeader.Name, Wire.VersionHeader.Value }, { "authorization", $"Bearer {token}" } });
 
     /// <summary>Starts all servers and the nodes.</summary>
     public static async Task<ServerCluster> StartAsync(int servers, int rounds, Func<ITrainer>? trainer = null, int nodes = 3)
@@ -230,7 +228,6 @@ internal sealed class ServerCluster : IAsyncDisposable
             Newest = _lists.GetValueOrDefault(server) is null ? null : () => _lists[server],
             HasChangedList = _lists.GetValueOrDefault(server)?.Version > 1,
             Port = 0,
-            PosesAsRelease3 = PosesAsRelease3,
             Heartbeat = TimeSpan.FromMilliseconds(200),
             Farewell = TimeSpan.FromSeconds(5),
         };

@@ -286,7 +286,7 @@ public sealed class ServiceClusterTests
     }
 
     [Fact]
-    public async Task Resume_WhileAServersReleaseIsUnknown_IsRefused()
+    public async Task Resume_WhileAServerHasNotBeenReached_QueuesTheJob()
     {
         await using var cluster = ServerCluster.Taking(3, new StubDesk());
         await cluster.StartAllAsync();
@@ -299,11 +299,9 @@ public sealed class ServiceClusterTests
         await cluster.StartAsync(1);
 
         var coordinator = cluster.Servers[await CoordinatorAsync(cluster)].Address!;
-        var refusal = await Assert.ThrowsAsync<RpcException>(() =>
-            cluster.AskAsync(coordinator, (c, o) => c.ResumeAsync(new JobNumber { Number = 1 }, o))
-        );
+        var job = await cluster.AskAsync(coordinator, (c, o) => c.ResumeAsync(new JobNumber { Number = 1 }, o));
 
-        Assert.Contains("has not been reached, and may run an earlier release", refusal.Status.Detail, StringComparison.Ordinal);
+        Assert.Equal(JobState.Waiting, job.State);
     }
 
     /// <summary>Waits for a coordinator and returns its index.</summary>
@@ -338,7 +336,16 @@ public sealed class ServiceClusterTests
             submission.Settings["file"] = file;
         }
 
-        return cluster.AskAsync(server, (c, o) => c.SubmitAsync(submission, o));
+        return cluster.AskAsync(server, (c, o) => Upload(c, submission, o));
+    }
+
+    private static AsyncUnaryCall<JobEntry> Upload(V1.Jobs.JobsClient jobs, JobSubmission submission, CallOptions options)
+    {
+        var call = jobs.Upload(options);
+
+        // If the server has ended the call, its response says why.
+        _ = call.RequestStream.WriteAsync(new JobUpload { Submission = submission });
+        return new(call.ResponseAsync, call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
     }
 
     private static Task EndedAsync(ServerCluster cluster, int server, int job) =>

@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.V1;
+using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,6 +17,9 @@ internal sealed class Hearer : V1.Institution.InstitutionBase, IAsyncDisposable
 
     public Peer Peer { get; private set; } = null!;
 
+    /// <summary>Whether it states its protocol version.</summary>
+    public bool StatesVersion { get; set; } = true;
+
     public static async Task<Hearer> StartAsync(string name)
     {
         var hearer = new Hearer();
@@ -27,6 +31,7 @@ internal sealed class Hearer : V1.Institution.InstitutionBase, IAsyncDisposable
 
     public override async Task Speak(IAsyncStreamReader<Word> requestStream, IServerStreamWriter<Heard> responseStream, ServerCallContext context)
     {
+        await context.WriteResponseHeadersAsync(StatesVersion ? new Metadata { { VersionHeader.Name, VersionHeader.Value } } : []);
         await responseStream.WriteAsync(new Heard());
         while (await requestStream.MoveNext(context.CancellationToken))
         {

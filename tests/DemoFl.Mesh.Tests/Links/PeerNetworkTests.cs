@@ -3,6 +3,7 @@ using DemoFl.Mesh.Models;
 using DemoFl.Node.Connections;
 using DemoFl.V1;
 using DemoFl.Wire;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Mesh.Tests.Links;
@@ -65,6 +66,24 @@ public sealed class PeerNetworkTests
 
         bool hasTimedOut = failure is Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.DeadlineExceeded };
         Assert.False(hasTimedOut, $"The fetch waited for its own timeout of {TimedStreams.Patience}.");
+    }
+
+    [Fact]
+    public async Task Link_ToOneThatStatesNoVersion_StaysDownAndNamesTheUpgrade()
+    {
+        await using var one = await Hearer.StartAsync("one");
+        one.StatesVersion = false;
+        var log = new LogBook(LogLevel.Error);
+        var connection = new ServerConnection(one.Peer.Address, tlsAuthority: null);
+        var beat = TimeSpan.FromMinutes(1);
+        var logger = log.CreateLogger("");
+        await using var link = new PeerLink(one.Peer, connection, new(), () => new(), _ => { }, beat, TimeProvider.System, logger);
+
+        link.Start();
+
+        var line = await log.Lines.WhenAsync<LogLine>(_ => true);
+        Assert.Contains("one states none. Upgrade DemoFl at one", line.Text, StringComparison.Ordinal);
+        Assert.False(link.IsUp);
     }
 
     private static Func<Peer, Func<Standing>, Action<PeerLink>, PeerLink> LinkTo(TimeSpan beat) =>

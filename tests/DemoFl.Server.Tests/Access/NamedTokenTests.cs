@@ -130,7 +130,7 @@ public sealed class NamedTokenTests : FolderTests
     private static async Task<StatusCode> CallAsync(GrpcChannel channel, string method, string user)
     {
         string[] parts = method.Split('/');
-        var options = new CallOptions(new Metadata { { "authorization", $"Bearer secret-{user}" } });
+        var options = new CallOptions(JobCalls.Headers($"secret-{user}"));
         using var call = channel
             .CreateCallInvoker()
             .AsyncUnaryCall(

@@ -12,7 +12,7 @@ public sealed class ServerMembersTests : FolderTests
     private const string Silent = "connected, but does not answer in time; check its machine and its network";
 
     private static readonly IdentityKey Organiser = IdentityKey.Create();
-    private static readonly CallOptions Anna = new(new Metadata { { "authorization", "Bearer anna's secret" } });
+    private static readonly CallOptions Anna = new(JobCalls.Headers("anna's secret"));
 
     [Fact]
     public async Task Person_InTheRoster_HasTheirRoleUntilRemoved()
@@ -22,7 +22,7 @@ public sealed class ServerMembersTests : FolderTests
         var store = new RosterStore(SignedRoster.Sign(content with { People = [viewer] }, Organiser));
         await using var service = await TestService.StartAsync(Folder.Path, new RosterTrust(store));
         await service.Jobs.ListAsync(new JobListRequest(), Anna);
-        var denied = await Assert.ThrowsAsync<RpcException>(() => service.Jobs.SubmitAsync(new JobSubmission(), Anna).ResponseAsync);
+        var denied = await Assert.ThrowsAsync<RpcException>(() => service.Jobs.SubmitAsync(new JobSubmission(), Anna));
         Assert.Equal(StatusCode.PermissionDenied, denied.StatusCode);
 
         store.Offer(SignedRoster.Sign(content with { People = [viewer with { Role = PersonRole.Analyst }] }, Organiser, store.Current));

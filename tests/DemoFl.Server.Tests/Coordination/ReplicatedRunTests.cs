@@ -141,10 +141,7 @@ public sealed partial class ReplicatedRunTests
 
         Assert.Equal((2u, default(Round)), (run.Job, run.Progress!.LastRound));
         Assert.Equal(RunFact.FactOneofCase.Admission, Assert.Single(run.Facts).FactCase);
-        Assert.Equal(
-            [(JobState.Succeeded, 1ul, Id(1)), (JobState.Running, 0ul, ByteString.Empty)],
-            run.Jobs.Select(j => (j.Job.State, j.Round, j.ModelHash))
-        );
+        Assert.Equal([JobState.Succeeded, JobState.Running], run.Jobs.Select(j => j.Job.State));
         Assert.Equal(run.Write().ToArray(), ReplicatedRun.Read(run.Write(), 1).Write().ToArray());
     }
 

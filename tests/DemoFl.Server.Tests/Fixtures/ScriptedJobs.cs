@@ -28,7 +28,10 @@ internal sealed class ScriptedJobs : V1.Jobs.JobsBase, IAsyncDisposable
     /// <summary>The header that authorises a call.</summary>
     public static (string Name, string Value) Authorization => ("authorization", $"Bearer {Token}");
 
-    public static CallOptions Call => new(new Metadata { { Authorization.Name, Authorization.Value } });
+    /// <summary>The headers of a client's call.</summary>
+    public static (string Name, string Value)[] Headers => [.. JobCalls.Headers(Token).Select(header => (header.Key, header.Value))];
+
+    public static CallOptions Call => new(JobCalls.Headers(Token));
 
     public static async Task<ScriptedJobs> StartAsync(string folder, bool isLocalRun = false)
     {

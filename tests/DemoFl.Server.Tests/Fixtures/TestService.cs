@@ -71,7 +71,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
         return service;
     }
 
-    public Task<JobEntry> SubmitAsync() => Jobs.SubmitAsync(new JobSubmission { Name = "job" }, ScriptedJobs.Call).ResponseAsync;
+    public Task<JobEntry> SubmitAsync() => Jobs.SubmitAsync(new JobSubmission { Name = "job" }, ScriptedJobs.Call);
 
     public Task<JobEntry> ShowAsync(uint job) => Jobs.ShowAsync(new JobNumber { Number = job }, ScriptedJobs.Call).ResponseAsync;
 

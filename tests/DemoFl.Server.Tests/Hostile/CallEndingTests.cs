@@ -57,7 +57,7 @@ public sealed class CallEndingTests : FolderTests
             // The connection remains usable.
             jobs.Work = _ => Task.CompletedTask;
             await connection.SayAsync([
-                .. Of(Headers, EndHeaders, 3, CallHeaders("/demofl.v1.Jobs/List", ScriptedJobs.Authorization)),
+                .. Of(Headers, EndHeaders, 3, CallHeaders("/demofl.v1.Jobs/List", ScriptedJobs.Headers)),
                 .. Of(Data, EndStream, 3, Message(new JobListRequest())),
             ]);
             await connection.ExpectAsync(Data);
@@ -99,7 +99,7 @@ public sealed class CallEndingTests : FolderTests
     {
         var connection = await RawConnection.GreetAsync(jobs.Address);
         await connection.SayAsync([
-            .. Of(Headers, EndHeaders, 1, CallHeaders($"/demofl.v1.Jobs/{method}", ScriptedJobs.Authorization)),
+            .. Of(Headers, EndHeaders, 1, CallHeaders($"/demofl.v1.Jobs/{method}", ScriptedJobs.Headers)),
             .. Of(Data, EndStream, 1, Message(new JobNumber())),
         ]);
         await _began.Task.WaitAsync(TestServer.Patience);

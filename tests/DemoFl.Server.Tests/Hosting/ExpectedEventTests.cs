@@ -20,7 +20,7 @@ public sealed class ExpectedEventTests : FolderTests
         await using var listener = await StartAsync(key, log, TimeProvider.System);
         listener.Tokens.IsAnnounced = TokenRules.HashOf("announced").Equals;
         using var channel = GrpcChannel.ForAddress(listener.Address);
-        using var call = new AccessTokens.AccessTokensClient(channel).ListAsync(new(), [new("authorization", $"Bearer {token}")]);
+        using var call = new AccessTokens.AccessTokensClient(channel).ListAsync(new(), JobCalls.Headers(token));
 
         Assert.Equal(StatusCode.Unauthenticated, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync)).StatusCode);
         var line = await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("(MessageRefused)", StringComparison.Ordinal));
@@ -77,7 +77,7 @@ public sealed class ExpectedEventTests : FolderTests
         foreach (string step in stepByMinute.Split(' '))
         {
             clock.Advance(TimeSpan.FromMinutes(1));
-            advice.Update(problem: null, step == "-" ? null : step, tokenWarning: null);
+            advice.Update(problem: null, step == "-" ? null : step);
         }
 
         Assert.Equal((LogLevel.Information, "absent"), lines[0]);

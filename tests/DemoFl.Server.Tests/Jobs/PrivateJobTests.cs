@@ -156,7 +156,7 @@ public sealed class PrivateJobTests : FolderTests
     }
 
     private static CallOptions As(string? user) =>
-        new(user is null ? null : new Metadata { { "authorization", $"Bearer {user}" } }, DateTime.UtcNow + TestServer.Patience);
+        new(user is null ? null : JobCalls.Headers(user), DateTime.UtcNow + TestServer.Patience);
 
     private static async Task SubmitAsync(TestService service, string author, string readers)
     {
@@ -251,7 +251,7 @@ public sealed class PrivateJobTests : FolderTests
                 Assert.True(message is [], $"{path} answers");
             }
         });
-        if (user == "eve" && parts[1..] is ["demofl.v1.Jobs", not ("Submit" or "Upload")])
+        if (user == "eve" && parts[1..] is ["demofl.v1.Jobs", not "Upload"])
         {
             Assert.Equal("There is no job 1. `demofl job list` shows them.", refusal.Status.Detail);
         }

@@ -37,7 +37,7 @@ public sealed class ViewerResultTests : FolderTests
         async Task<List<string>> NamesAsync(params string[] names)
         {
             var request = new JobDownloadRequest { Number = job.Number, Names = { names } };
-            using var call = service.Jobs.Download(request, new Metadata { { "authorization", "Bearer secret" } });
+            using var call = service.Jobs.Download(request, JobCalls.Headers("secret"));
             return await call.ResponseStream.ReadAllAsync().Where(part => part.File is not null).Select(p => p.File.Name).ToListAsync();
         }
     }

@@ -80,7 +80,7 @@ public sealed class WaitAccountTests : FolderTests
     {
         await using var service = await StartAsync(kMin: 1);
 
-        // The queue takes a site that it has seen in a run, and never standing by, for an earlier release that is still online.
+        // The queue takes a site that it has seen in a run, and never standing by, for one that is still online.
         using var south = IdentityKey.Create();
         var standBy = StandBy(service, south);
         var (north, _) = await CommitOneRoundAsync(service);

@@ -87,7 +87,7 @@ public sealed class JobOperationsTests : FolderTests
     private static Task<JobEntry> CallAsync(TestService service, string user, string action, uint number)
     {
         var job = new JobNumber { Number = number };
-        var headers = new Metadata { { "authorization", $"Bearer {user}" } };
+        var headers = JobCalls.Headers(user);
         return action switch
         {
             "stop" => service.Jobs.StopAsync(job, headers).ResponseAsync,

@@ -159,7 +159,7 @@ internal sealed class TriedMarket : IAsyncDisposable
     public async Task<BigInteger> AllMoneyAsync()
     {
         // A withdrawal between two of the reads would be counted twice.
-        var escrow = Buyer.Links.Escrow!.Funds;
+        var escrow = Buyer.Links.Escrow.Funds;
         await Until(Buyer, _ => _members.Values.All(m => escrow.OwedToAsync(m.Account, default).Result.IsZero));
         BigInteger sum = await escrow.MoneyAsync(default);
         foreach (var member in _members.Values)

@@ -39,7 +39,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
             request with
             {
                 Market = market.Contract,
-                Escrow = request.IsLegacy ? null : market.Contract,
+                Escrow = market.Contract,
                 BuyerAssignsRoles = true,
                 Buyer = _buyer.Account,
                 Key = secret.Public.N,
@@ -74,7 +74,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
             )
         );
         Buyer = NewBuyer();
-        Progress = SaleProgress.From(Buyer.Start(), Sale.Models);
+        Progress = SaleProgress.From(new ModelLineage(Sale).Start, Sale.Models);
     }
 
     public LocalChain Chain { get; }
@@ -100,41 +100,14 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     {
         var chain = new LocalChain(TimeProvider.System);
         using var creator = new Wallet(chain, AccountKey.Create());
-        var market = request.IsLegacy
-            ? await ModelMarket.CreateAsync(creator, default)
-            : (await ModelEscrow.CreateAsync(creator, default)).Funds;
+        var market = (await ModelEscrow.CreateAsync(creator, default)).Funds;
         var owners = rows.Select(r => (Key: AccountKey.Create(), Rows: r)).ToDictionary(o => o.Key.Account);
         var sale = new TriedSale(secret, request, rows, chain, market, owners);
         chain.Grant(sale._buyer.Account, Money);
-        if (!request.IsLegacy)
-        {
-            sale.Number = EscrowOrder.Of(sale.Sale).Id();
-            await sale.Escrow.OrderAsync(sale._wallets[sale._buyer.Account], EscrowOrder.Of(sale.Sale), default);
-            await Task.WhenAll(owners.Keys.Select(owner => sale.Escrow.AcceptAsync(sale._wallets[owner], sale.Number, default)));
-            return sale;
-        }
-
-        sale.Number = await market.OrderAsync(sale._wallets[sale._buyer.Account], Money, sale.Sale.Offer(), CancellationToken.None);
-        foreach (var consent in sale.Sale.Consents.Values)
-        {
-            await market.AcceptAsync(sale._wallets[consent.Owner], sale.Number, sale.Sale.Hash, consent.Data, CancellationToken.None);
-        }
-
+        sale.Number = EscrowOrder.Of(sale.Sale).Id();
+        await sale.Escrow.OrderAsync(sale._wallets[sale._buyer.Account], EscrowOrder.Of(sale.Sale), default);
+        await Task.WhenAll(owners.Keys.Select(owner => sale.Escrow.AcceptAsync(sale._wallets[owner], sale.Number, default)));
         return sale;
-    }
-
-    /// <summary>
-    /// Starts from seeded weights, distributed like a buyer's, so that the initial error and all derived values are reproducible.
-    /// </summary>
-    public void BeginBy(int seed)
-    {
-        var random = new Random(seed);
-        Progress = SaleProgress.From(
-            new RegressionBuyer(_secret, Sale.Order).Start([
-                .. Enumerable.Range(0, Sale.Order.Columns).Select(_ => random.NextDouble() - 0.5),
-            ]),
-            Sale.Models
-        );
     }
 
     /// <summary>Resumes training from the saved progress, then pays.</summary>
@@ -142,28 +115,14 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     {
         var aggregator = _wallets[_aggregator.Account];
         var course = new SaleCourse(Sale, this, Progress, progress => Progress = progress);
-        var (found, signature) = await course.RunAsync(
-            error => Sale.Request.IsLegacy ? Market.CheckAsync(aggregator, Number, error.Steps, error.Error, stop) : Task.CompletedTask,
-            stop
-        );
-        foreach (var who in Sale.Terms.Validators.Append(_aggregator.Account))
+        var (found, signature) = await course.RunAsync(stop);
+        foreach (var validator in Sale.Terms.Validators)
         {
-            Assert(who == _aggregator.Account || _validators[who].Agrees(new ConfirmQuestion(found, signature)));
-            BigInteger[] others = [.. found.Others.Select(o => (BigInteger)o)];
-            if (Sale.Request.IsLegacy)
-            {
-                await Market.FinishAsync(_wallets[who], Number, found.First, found.Last, others, stop);
-            }
-            else if (who == _aggregator.Account)
-            {
-                await Escrow.SettleAsync(aggregator, Number, found, stop);
-            }
-            else
-            {
-                await Escrow.ReportAsync(_wallets[who], Number, found, stop);
-            }
+            Assert(_validators[validator].Agrees(new ConfirmQuestion(found, signature)));
+            await Escrow.ReportAsync(_wallets[validator], Number, found, stop);
         }
 
+        await Escrow.SettleAsync(aggregator, Number, found, stop);
         Assert(await Market.StageOfAsync(Number, stop) == ModelMarket.Stage.Paid);
         return found;
     }

@@ -93,8 +93,6 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             {
                 throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
             }
-
-            store.MarkAsked(Request);
         }
 
         var decided = this with { Request = Request with { State = state }, IsWithdrawn = false };

@@ -15,10 +15,6 @@ internal sealed class MarketDemo
 {
     private const int Clinics = DemoMarket.Clinics;
 
-    private readonly Option<bool> _legacy = new("--legacy")
-    {
-        Description = "Use DeltaML's 2019 payout rule, under which bad data earns nearly as much as good data.",
-    };
     private readonly Option<int?> _scrambled = new Option<int?>("--scrambled")
     {
         Description = "Shuffle this clinic's labels, to see what bad data earns.",
@@ -53,7 +49,6 @@ internal sealed class MarketDemo
             """
         )
         {
-            _legacy,
             _scrambled,
             _pages,
             _steps,
@@ -129,21 +124,18 @@ internal sealed class MarketDemo
     private async Task<int> SellAsync(ParseResult parsed, DemoMarket market, CancellationToken stop)
     {
         var text = Narration(parsed);
-        bool isLegacy = parsed.GetValue(_legacy);
         int steps = parsed.GetValue(_steps);
         var clock = Stopwatch.StartNew();
         text.WriteLine($"A buyer pays 5 units for a model of diabetes progression. {Clinics} clinics train and validate it.");
         text.WriteLine(
             "Nobody sees their rows, and they do not see the model: it is encrypted by a key of 3,072 bits, which the buyer makes now."
         );
-        text.WriteLine(
-            isLegacy ? "Step 0 has random weights." : "Step 0 is the baseline, which predicts the mean. The best checkpoint is sold."
-        );
+        text.WriteLine("Step 0 is the baseline, which predicts the mean. The best checkpoint is sold.");
         text.WriteLine();
         text.WriteLine("  step             RMSE");
         void Report(int step, double off) => text.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {step, 4}   {off, 14:0.0}"));
         var buyer = market.Buyer;
-        string sale = await market.SellAsync(steps, isLegacy, Report, stop);
+        string sale = await market.SellAsync(steps, Report, stop);
         if (buyer.FailureOf(sale) is { } failure)
         {
             var facts = new JsonObject { ["sold"] = false, ["problem"] = failure };

@@ -73,7 +73,7 @@ internal sealed class MarketServe
     };
     private readonly Option<string?> _contract = new("--contract")
     {
-        Description = "Address of the market's first contract on that chain. Default: deploy one at first start.",
+        Description = "Address of the contract that identifies the market on that chain. Default: deploy one at first start.",
         HelpName = "ADDRESS",
     };
     private readonly Option<FileInfo?> _peers = new("--peers")
@@ -153,7 +153,7 @@ internal sealed class MarketServe
         if (parsed.GetValue(_json))
         {
             new EventLines(CommandContext.Current.Output).Write(
-                new ToolLine.MarketListening(server.Address.ToString(), server.Facts.Contract.Address, server.Facts.Escrow?.Address)
+                new ToolLine.MarketListening(server.Address.ToString(), server.Facts.Contract.Address, server.Facts.Escrow.Address)
             );
         }
         else

@@ -19,10 +19,11 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Deque, Dict, Iterator, List, Optional, Sequence
 
-from .._compatibility import rejects_any, was_stopped
+from .._protocol import VERSION
 from .._records import from_json
 from .._warnings import Notice, deliver
 from ..errors import Error
+from .program_errors import rejects, was_stopped
 
 Event = Dict[str, Any]
 
@@ -31,6 +32,7 @@ FOLLOW = ("--with-text", "--exit-with-input")
 
 POLL_SECONDS = 0.1
 _DIAGNOSTICS = "--diagnostics=json"
+_PROTOCOL = "--package-protocol"
 _STOP_SECONDS = 30
 _HOLD_SECONDS = 1
 _NAME = "demofl.exe" if sys.platform == "win32" else "demofl"
@@ -74,7 +76,7 @@ class Process:
         try:
             # In its own group, it does not get the Ctrl-C of a terminal or notebook: this process decides what stops.
             self._child = subprocess.Popen(
-                [*self._program, *arguments, "--json", _DIAGNOSTICS],
+                [*self._program, *arguments, "--json", _DIAGNOSTICS, f"{_PROTOCOL}={VERSION}"],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                 encoding="utf-8", errors="replace", env={"DEMOFL_PYTHON": sys.executable, **os.environ}, start_new_session=True,
                 creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0))
@@ -130,8 +132,10 @@ class Process:
         if self._reason and not (lines and self._arguments[0] == "run" and was_stopped(self._reason)):
             lines.append(f"The run failed: {reason or self._reason}.")
         message = "\n".join(lines) or f"The program demofl ended with exit code {code}."
-        if rejects_any([*FOLLOW, _DIAGNOSTICS], message):
-            message = f"The program {self._program[-1]} is older than this package. {_HOW_TO_GET}"
+        if rejects(_PROTOCOL, message):
+            message = (
+                f"The protocol versions differ: this package speaks version {VERSION}, and the program {self._program[-1]} states none. "
+                f"Upgrade the program. {_HOW_TO_GET}")
         for argument in self._arguments:
             # The caller wrote a keyword argument, not --set.
             message = message.replace(argument.replace("=", " ", 1) + ": ", "") if argument.startswith("--set=") else message

@@ -8,11 +8,10 @@ from typing import Any, Dict
 from .._command import settings
 from .._command.settings import JobLike
 from .._hooks import HasPartyState, LoadsResult, SavesStart, supports
+from .._migration import without_unused_rate
 from ..results import Result
 from .folder import has_begun
 from .host import LocalHost
-
-_DEFAULT_LR = "0.05"
 
 
 def complete_job(job: JobLike, given: Dict[str, Any], host: LocalHost, folder: Path, resume: bool) -> Dict[str, Any]:
@@ -47,11 +46,9 @@ def load_final_model(host: LocalHost, result: Result) -> None:
 
 
 def _with_defaults(trainer: Any, job: JobLike, keys: Dict[str, Any], folder: Path) -> Dict[str, Any]:
-    """A stored run keeps the default ``lr``, because release 4 did not take an SGDClassifier's own. The trainer then warns."""
     complete = settings.with_defaults(trainer, job, keys)
     if "lr" in complete and "lr" not in keys and (folder / "report.json").exists():
-        if Result(folder).report.get("job", {}).get("lr") == _DEFAULT_LR:
-            del complete["lr"]
+        return without_unused_rate(complete, Result(folder).report)
     return complete
 
 

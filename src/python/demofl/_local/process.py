@@ -13,7 +13,7 @@ from ..errors import Error
 from ..results import Result
 from .host import LocalHost
 
-# Earlier releases only printed these findings, so no filter of warnings makes them end a run.
+# No filter of warnings makes these findings end a run.
 _NEVER_RAISED = ("answer-failed", "update-not-finite", "metrics-missing", "metrics-unlisted", "job-path-ambiguous", "job-input-changed")
 _DEFAULT_NAME = re.compile(r"(?<!\S)node-\d+(?![\w/.-])")
 

@@ -118,7 +118,7 @@ def _warn_of_replaced(original: Any, settings: Dict[str, Any], keys: Optional[Co
     for name, (key, default) in _JOB_KEYS.items():
         if name not in settings or key not in own or settings[name] == own[key]:
             continue
-        if keys is None:  # an earlier node or server does not tell which keys the job sets
+        if keys is None:  # the job's own keys are unknown
             is_meant = settings[name] != default and getattr(original, name) == usual[name]
         else:
             is_meant = key in keys

@@ -141,7 +141,7 @@ class JobStates:
         self._is_set_by_owner = True
 
     def end_if_restarted(self, plan: Plan) -> None:
-        """Ends the run if its rounds count from 1 again. An older node names no run, and institutions give equal jobs the same one."""
+        """Ends the run if its rounds count from 1 again. Institutions give equal jobs the same run."""
         if self._current is not None and CallKind.of(plan).trains and plan.index == 1 < self._current.indexes.get(plan.party, 0):
             self._current = None
 

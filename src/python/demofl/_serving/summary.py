@@ -60,7 +60,7 @@ def summary_of(result: Union[Update, Evaluation]) -> Any:
         raise NotFinite("the accuracy is not finite; give correct=0 where it is undefined")
     if not 0 <= accuracy_sum <= 100 * evaluated:
         raise ValueError("correct must be the number of right examples, or evaluated times an accuracy from 0 to 1 or in percent")
-    # A percentage travels in the remainder alone, so that an older node or server shows no accuracy and not a wrong one.
+    # A percentage travels in the remainder alone, because `correct` counts examples.
     is_percent = accuracy_sum > evaluated * (1 + 1e-6)
     accuracy_sum = accuracy_sum if is_percent else min(accuracy_sum, evaluated)
     correct, has_accuracy = (0, False) if is_percent else (round(accuracy_sum), bool(result.has_accuracy) or accuracy_sum > 0)

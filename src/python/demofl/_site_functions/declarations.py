@@ -10,8 +10,6 @@ import numpy as np
 from ..arguments import _Rule
 from .arrays import array_of
 
-NODE_TOO_OLD = "The functions declare their arguments, and this release of the program demofl would not check them. Upgrade it."
-
 _BY_NAME = (inspect.Parameter.POSITIONAL_OR_KEYWORD, inspect.Parameter.KEYWORD_ONLY)
 
 

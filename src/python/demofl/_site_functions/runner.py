@@ -15,7 +15,7 @@ from ..site_service import DataService, _offered_service
 from .arrays import array_of, in_order
 from .chained import ADVICE, ChainedAssignments
 from .comparisons import Comparisons
-from .declarations import NODE_TOO_OLD, parameters_of
+from .declarations import parameters_of
 from .fresh import fresh_state
 from .seeds import Seeds
 from .tables import frame_of, kept_table, released_table
@@ -44,8 +44,7 @@ class Runner:
         self._comparisons: Optional[Comparisons] = None
 
     def answer(self, request: Message) -> Message:
-        # A node of release 7 sends no key.
-        functions._site_key = python_of(request.get("siteKey"))
+        functions._site_key = python_of(request["siteKey"])
         try:
             if request["op"] == "load":
                 return self._load(request)
@@ -61,9 +60,6 @@ class Runner:
             self._comparisons = Comparisons(request["table"])
         marked = _marked_functions()
         descriptions = [_description_of(name, function) for name, function in marked.items()]
-        is_declared = any("kind" in parameter for function in descriptions for parameter in function["parameters"])
-        if is_declared and request.get("checksArguments") is None:
-            return fault("exception", NODE_TOO_OLD)
         self._functions = marked
         return {"functions": descriptions}
 

@@ -70,7 +70,7 @@ def text_of(tensors: Mapping[str, Weights], quantised: Mapping[str, torch.Tensor
 
 
 def parse(text: str, section: str = "tensors") -> Dict[str, Sketch]:
-    """The sketches by tensor name. A later version counts as no fingerprint. Raises ValueError if the text is malformed."""
+    """The sketches by tensor name. An unknown format counts as no fingerprint. Raises ValueError if the text is malformed."""
     if not text:
         return {}
     try:

@@ -28,7 +28,7 @@ _left_trained: weakref.WeakKeyDictionary[torch.nn.Module, Dict[str, int]] = weak
 class _Snapshot(NamedTuple):
     tensors: Dict[str, torch.Tensor]
     extra: Dict[str, Any]
-    is_trained: bool = True  # the default is for a state that an earlier release has pickled
+    is_trained: bool = True  # a stored state may lack it
 
 
 class LocalState:
@@ -185,7 +185,7 @@ class LocalState:
         """Continues from the state of the same party's other trainer."""
         self._load()
         self._index, self._before, now, *run = exported
-        self._run = run[0] if run else ""  # a stored run of an earlier release has none
+        self._run = run[0] if run else ""  # a stored state may have none
         self._is_new = False
         self._has_trained = True
         self._replaced = None
@@ -269,7 +269,7 @@ class LocalState:
             tensors = spelling(saved["tensors"], self._model)
         except (pickle.UnpicklingError, EOFError, OSError, RuntimeError, LookupError, TypeError) as error:
             raise ValueError(f"'{path}' is not a readable file of local tensors; {advice}") from error
-        for name in state.quantised:  # files of earlier releases have copies of them
+        for name in state.quantised:  # a stored file may have copies of them
             before.pop(name, None)
             tensors.pop(name, None)
         different = {(name, state.tensors[name].shape) for name in self._names} ^ {(name, value.shape) for name, value in tensors.items()}

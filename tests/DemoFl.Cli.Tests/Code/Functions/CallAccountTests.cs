@@ -169,7 +169,7 @@ public sealed class CallAccountTests : FolderTests
         Restarted.Charge(Second, new MapValue { ["x"] = ArrayValue.Of(2L) }, "ada");
 
         var (text, _) = await NodeCallsCommand.Create().RunAsync("--state", Folder.Path, "--arguments");
-        Assert.Matches(@"(?s)not recorded .*x = 1\n.* ada .*Call 1 of f was logged by release 7.*Call 2 of f had .*:\n  x = 2\n", text);
+        Assert.Matches(@"(?s)not recorded .*x = 1\n.* ada .*Call 1 of f was logged with only.*Call 2 of f had .*:\n  x = 2\n", text);
     }
 
     [Fact]

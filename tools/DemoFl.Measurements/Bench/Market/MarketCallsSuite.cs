@@ -41,7 +41,7 @@ internal sealed class MarketCallsSuite : ISuite
             Wallet[] validators = all[5..];
             var market = await ModelMarket.CreateAsync(buyer, default);
             chain.Grant(buyer.Account, BigInteger.Pow(10, 18));
-            ModelOffer NewOffer() => OfferTo(aggregator, trainers, validators, isLegacy: seed % 2 == 0);
+            ModelOffer NewOffer() => OfferTo(aggregator, trainers, validators);
             var calls = new RandomCalls(seed, market, buyer, aggregator, stranger, trainers, validators, NewOffer);
             for (int i = 0; i < sequences; i++)
             {
@@ -56,13 +56,13 @@ internal sealed class MarketCallsSuite : ISuite
         }
     }
 
-    private static ModelOffer OfferTo(Wallet aggregator, Wallet[] trainers, Wallet[] validators, bool isLegacy)
+    private static ModelOffer OfferTo(Wallet aggregator, Wallet[] trainers, Wallet[] validators)
     {
         byte[] terms = RandomNumberGenerator.GetBytes(32);
         var ofTrainers = Array.ConvertAll(trainers, wallet => wallet.Account);
         var ofValidators = Array.ConvertAll(validators, wallet => wallet.Account);
         var deadline = DateTimeOffset.UtcNow.AddDays(1);
         var largestError = BigInteger.Pow(2, 200);
-        return new ModelOffer(terms, aggregator.Account, ofTrainers, ofValidators, 2000, 1000, deadline, largestError, isLegacy);
+        return new ModelOffer(terms, aggregator.Account, ofTrainers, ofValidators, 2000, 1000, deadline, largestError);
     }
 }

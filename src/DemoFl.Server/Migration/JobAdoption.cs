@@ -3,12 +3,13 @@ using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
-internal sealed partial class JobResults
+/// <summary>Before release 3, a job's record listed neither its inputs nor its results. The coordinator adds both lists.</summary>
+internal sealed class JobAdoption(JobStore store, IJobDesk desk)
 {
     /// <summary>A finished job of an earlier release has no list of results until it is adopted, and is taken as found.</summary>
     public static IEnumerable<JobFileInfo> Unlisted(JobEntry job, string folder) =>
         JobStore.IsOver(job) && job.Results.Count == 0 && Directory.Exists(folder)
-            ? WithResults(job, folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted)).Results
+            ? JobResults.WithResults(job, folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted)).Results
             : [];
 
     /// <summary>Makes a job of an earlier release self-contained, as far as its files are still there. Null for no change.</summary>
@@ -29,7 +30,7 @@ internal sealed partial class JobResults
             && (checkpoint is not null || job.RoundsCommitted == 0)
         )
         {
-            adopted = WithResults(adopted, folder, checkpoint);
+            adopted = JobResults.WithResults(adopted, folder, checkpoint);
         }
 
         return adopted.Equals(job) ? null : adopted;
@@ -58,7 +59,7 @@ internal sealed partial class JobResults
 
             return [.. named.Select(n => JobFolder.Describe(folder, n.Input.Name))];
         }
-        catch (Exception e) when (IsJobFault(e))
+        catch (Exception e) when (JobResults.IsJobFault(e))
         {
             // An unfinished job fails with this error at its turn. A finished one needs no inputs.
             return [];

@@ -1,0 +1,3 @@
+"""The version of the protocol between this package and the program demofl. Both must have the same."""
+
+VERSION = 2
