@@ -40,7 +40,7 @@ public sealed record NodeOptions
     /// <summary>
     /// What this party answers besides training, by the names of the subjects. Its owner allows each by naming it: what is not here is declined.
     /// </summary>
-    public IReadOnlyDictionary<string, IPartySubject> Subjects { get; init => field = EarlierRounds.WithSuccessors(value); } =
+    public IReadOnlyDictionary<string, IPartySubject> Subjects { get; init; } =
         new Dictionary<string, IPartySubject>();
 
     /// <summary>The folder for models that the server does not get, by run, and a callback for each finished file.</summary>

@@ -198,7 +198,6 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         var preparation = new PreparationParty(table, rows.Train) { Log = log, Sites = sites };
         return new()
         {
-            [TableRun.Preparation] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Audited)] = preparation,
             [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict)] = preparation,
             [TableRun.Filling] = preparation,

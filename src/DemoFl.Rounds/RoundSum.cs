@@ -17,9 +17,6 @@ public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes
     /// <summary>The driver's call that the round has asked; null in a task that makes its own questions.</summary>
     internal Functions.AskedCall? Call { get; init; }
 
-    /// <summary>Whether a connected node, which may be no party, does not know a <see cref="ContributorCount"/>.</summary>
-    internal bool HasEarlierNodes { get; init; }
-
     /// <summary>The sum's values as signed integers, exact as long as it stays within the ring.</summary>
     /// <exception cref="InvalidOperationException">The answers came as float32.</exception>
     public long[] Integers() =>

@@ -100,7 +100,7 @@ public sealed class FederationClient
         async Task<JobEntry> UntilEndAsync(LibraryCall call, JobClient client)
         {
             var queued = await client.ShowAsync((uint)job);
-            var events = new RunEvents(call, Release2Submission.TaskOf(queued.Settings), NodeNames.None);
+            var events = new RunEvents(call, TaskRegistry.For(queued.Settings), NodeNames.None);
             var ended = await client.FollowAsync((uint)job, endsAtRefusal: true, (happened, _) => events.ReportQueued(happened));
             return ended.State == JobState.Succeeded
                 ? ended
@@ -131,7 +131,7 @@ public sealed class FederationClient
             using var place = new WorkFolder(folder);
             await client.DownloadAsync((uint)job, place.Path, file => call.Report(new($"downloading {file.Name}")));
             var ended = await client.ShowAsync((uint)job);
-            var task = Release2Submission.TaskOf(ended.Settings);
+            var task = TaskRegistry.For(ended.Settings);
             return new FederationResult(call, ended.State == JobState.Succeeded, ended.Reason)
                 .WithFolder(place.Path, task)
                 .WithModel(task.HasModel ? Path.Combine(place.Path, JobClient.Model) : null);

@@ -41,12 +41,12 @@ public sealed class ArchitecturePageTests
         Assert.Empty(FilesWith(@"\b(Owner|Node)Policy\b", among: @"^DemoFl\.(Rounds|Analytics|Learning|Trees|Ledger|Jobs)/"));
 
     [Fact]
-    public void Source_OutsideCompatibility_AsksForARuleAndNotForARelease()
+    public void Source_OutsideMigration_AsksForARuleAndNotForARelease()
     {
         const string Question =
             @"\bIsRelease\d|NodeRelease\.Release\d|\w\.Format [=!]= Release\d"
             + @"|([=!<>]=| [<>]|\bis|\bnot|\bcase|Method:) (TableMethod\.|NodeRelease\.|StudyState\.Current)";
-        Assert.Empty(FilesWith(Question, among: "^(?!.*/Compatibility/)"));
+        Assert.Empty(FilesWith(Question, among: "^(?!.*/Migration/)"));
     }
 
     [Fact]

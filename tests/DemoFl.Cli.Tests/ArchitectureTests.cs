@@ -107,7 +107,7 @@ public sealed class ArchitectureTests
             "QuestionPosed", "QuestionWithdrawn", "RecordSites", "SiteExposure", "SiteQueued", "SiteSet", "SiteSetKind",
             "SiteSettlement", "SitesAway", "SitesChanged", "SitesInvited",
             "StoredDigest", "SummedSites", "WaitAt", "WaitEnd", "Warn", "get_Absent", "get_AwaitsQuestion", "get_Away", "get_CodeTerms",
-            "get_EndsCall", "get_IsOnlyRollCall", "get_SettleAfter", "get_TooSmall", "set_Away", "set_Capabilities", "set_Code",
+            "get_EndsCall", "get_IsOnlyRollCall", "get_SettleAfter", "get_TooSmall", "set_Away", "set_Code",
             "set_CodeTerms", "set_DescribeChangedSites", "set_EndsRun", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited",
             "set_IsBestByGiven", "set_NeedsEverySite", "set_SettleAfter", "set_SharesTestRows", "set_Sites", "set_TooSmall",
         ];

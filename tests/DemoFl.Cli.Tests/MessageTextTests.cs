@@ -23,7 +23,8 @@ public sealed class MessageTextTests
         "RuntimeErrors.cs",
         "SqliteErrors.cs",
         "YamlErrors.cs",
-        "_compatibility.py",
+        "_migration.py",
+        "program_errors.py",
     ];
 
     /// <summary>Lines that resemble such a decision, by file and by a part of the line.</summary>

@@ -38,7 +38,7 @@ internal sealed class Servers : RunningServer, IJobDesk
         );
         await new V1.Jobs.JobsClient(channel).SubmitAsync(
             new V1.JobSubmission { Name = job },
-            new Metadata { { "authorization", $"Bearer {Token}" } }
+            new CallOptions(JobCalls.Headers(Token))
         );
 
         string messages = servers._place.Write("messages", Messages().ToByteArray());

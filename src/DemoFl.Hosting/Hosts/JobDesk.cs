@@ -58,7 +58,7 @@ internal sealed class JobDesk : IJobDesk
     bool IJobDesk.IsDefault(string key, string value) => JobSettings.All.Any(s => s.Key == key && s.Default == value);
 
     TreeOutline? IJobDesk.Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) =>
-        Release2Submission.TaskOf(settings).TreesIn(folder) is { } trees ? TreeOutlines.Of(trees, index) : null;
+        TaskRegistry.For(settings).TreesIn(folder) is { } trees ? TreeOutlines.Of(trees, index) : null;
 
     PlanRow? IJobDesk.Plan(IReadOnlyDictionary<string, string> settings)
     {
@@ -95,7 +95,7 @@ internal sealed class JobDesk : IJobDesk
         new EventLines(events) { IsJobLog = true, NameOf = nameOf };
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>
-        new RunEnd(Release2Submission.TaskOf(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
+        new RunEnd(TaskRegistry.For(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
             new EventLines(events) { IsJobLog = true }
         );
 }

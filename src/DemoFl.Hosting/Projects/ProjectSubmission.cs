@@ -91,7 +91,7 @@ internal sealed class ProjectSubmission : IDisposable
         // A proposal has the project's, so that each policy judges the smallest sum, and so has a job that may lose sites.
         bool isProposal = given.GetValueOrDefault(TaskRegistry.Key) == ProjectTerms.Key;
         bool maySettle = given.GetValueOrDefault(SettleKey.Key, QueryKey.None) != QueryKey.None;
-        if (!Release2Submission.TaskOf(given).NeedsEveryParty || isProposal || maySettle)
+        if (!TaskRegistry.For(given).NeedsEveryParty || isProposal || maySettle)
         {
             defaults[AggregationKeys.KMin.Key] = $"{terms.MinSites}";
         }

@@ -30,9 +30,6 @@ public sealed record OwnerPolicy
     /// <summary>Nodes whose leading is accepted, by roster name or id (64 hex digits); this node itself always is.</summary>
     public IReadOnlyList<string>? Leaders { get; init; }
 
-    /// <summary>The key <c>hybrid-keys</c>, which has no effect.</summary>
-    public bool HybridKeys { get; init; }
-
     /// <summary>The smallest N_l.</summary>
     public int? MinLeaders { get; init; }
 
@@ -86,9 +83,6 @@ public sealed record OwnerPolicy
 
     /// <summary>Whether the site's own figures may be released; null to ask the owner each time.</summary>
     internal bool? BySite { get; init; }
-
-    /// <summary>The key <c>signed-code</c>, which has no effect.</summary>
-    internal bool? SignedCode { get; init; }
 
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;
@@ -209,7 +203,7 @@ public sealed record OwnerPolicy
             (null or ProtectionLevel.Strict, Protection.Audited) => (
                 "the job's level is audited, and the dataset's is strict; put `level: audited` into the policy to accept that",
                 "leave level out, or set an epsilon instead, or have the owner set level audited"),
-            ({ } named, Protection.Release2) => (
+            ({ } named, Protection.WithoutLevel) => (
                 $"the job standardises columns without the rules of level {named.Name()}; leave level out to accept that",
                 "start a new job with a schema instead of standardize"),
             _ => default((string?, string?)),

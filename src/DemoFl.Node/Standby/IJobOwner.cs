@@ -74,8 +74,6 @@ internal sealed record JobData(
     /// <summary>Whether its trainer is still the one for a later announcement's code, or for its lack of code.</summary>
     public Func<JobOffer, bool> HasCodeOf { get; init; } = _ => true;
 
-    public Func<bool> AcceptsUnsignedCode { get; init; } = () => false;
-
     /// <summary>Finds the place of the dataset's <see cref="SiteRecord"/>; null for none. That may fail like a read.</summary>
     public Func<OwnerTableSource?> SitePlace { get; init; } = () => null;
 

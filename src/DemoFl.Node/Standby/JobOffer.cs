@@ -15,9 +15,6 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     private const int MaxSettings = 1024;
     private const int MaxReaders = 512;
 
-    /// <summary>Whether the server takes presence streams.</summary>
-    public bool HasStandBy { get; init; } = true;
-
     /// <summary>The archive of the job's code, not yet verified; or empty.</summary>
     public ReadOnlyMemory<byte> Code { get; init; }
 

@@ -13,7 +13,6 @@ internal enum Capabilities
     WantsSettings = 1 << 2,
     KeepsModel = 1 << 3,
     TakesCode = 1 << 4,
-    HearsOfExposure = None,
 }
 
 /// <summary>Operations on a set of <see cref="Capabilities"/>.</summary>

@@ -128,11 +128,7 @@ public abstract record NodeEvent
     public sealed record SlotTaken(Term Term, Slot Slot) : NodeEvent;
 
     /// <summary>Channels with all leaders are confirmed.</summary>
-    public sealed record KeysEstablished(Term Term) : NodeEvent
-    {
-        /// <summary>Slots whose holders know the classical suite alone, so that the keys with them will not withstand a quantum computer.</summary>
-        public ImmutableArray<Slot> Classical { get; init; } = [];
-    }
+    public sealed record KeysEstablished(Term Term) : NodeEvent;
 
     /// <summary>This node takes part in a round.</summary>
     public sealed record RoundJoined(Round Round) : NodeEvent;

@@ -48,12 +48,6 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Whether every leader must be a party of the round, because leaders sign or decrypt its result.</summary>
     public bool PartiesLead { get; init; }
 
-    /// <summary>
-    /// For a subject that jobs still announce, so that release 2 nodes can join: the subject of their rounds without such nodes. The same
-    /// handler answers both.
-    /// </summary>
-    public string? Successor { get; init; }
-
     /// <summary>Whether the server sees bins without a minimum count.</summary>
     public bool ShowsSingleRows { get; init; }
 

@@ -40,8 +40,11 @@ internal static class Declarations
             _ => TrainingDeclarations.Averaging,
         };
 
-    /// <summary>The declaration of an announced job. An unknown subject counts as revealing exact sums.</summary>
-    public static Declaration OfSubject(string subject) => Find(Find(subject)?.Successor ?? subject) ?? Unknown(subject);
+    /// <summary>
+    /// The declaration of an announced job. Coopetitive trees are announced by their task. An unknown subject counts as revealing exact sums.
+    /// </summary>
+    public static Declaration OfSubject(string subject) =>
+        Find(subject) ?? OfTask(subject).FirstOrDefault(declared => declared.SumsStaySecret) ?? Unknown(subject);
 
     /// <summary>The declaration of an announced training job, with or without noise.</summary>
     public static Declaration OfTraining(NoiseTerms? noise) =>

@@ -18,7 +18,7 @@ internal static class DisclosureText
     private static string LevelOf(Declaration d) =>
         d.Protection switch
         {
-            Protection.Release2 => "without a level",
+            Protection.WithoutLevel => "without a level",
             Protection.Approved => "approved",
             _ => d.Level!.Value.Name(),
         };

@@ -5,7 +5,6 @@ internal static class PreparationDeclarations
 {
     public static readonly Declaration[] All =
     [
-        EarlierRounds.Preparation,
         new("preparation-audited", Declarations.Training, Protection.Audited)
         {
             Title = "Preparation of tables",

@@ -10,7 +10,7 @@ internal enum Protection
     ByName,
 
     /// <summary>Exact values in a training job, without disclosure control. Refused by owners who name a level.</summary>
-    Release2,
+    WithoutLevel,
 
     /// <inheritdoc cref="Privacy.ProtectionLevel.Audited"/>
     Audited,

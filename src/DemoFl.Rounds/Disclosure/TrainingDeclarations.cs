@@ -52,7 +52,7 @@ internal static class TrainingDeclarations
         SamplesRows = true,
     };
 
-    public static readonly Declaration Standardisation = new("training-standardize", Declarations.Training, Protection.Release2)
+    public static readonly Declaration Standardisation = new("training-standardize", Declarations.Training, Protection.WithoutLevel)
     {
         Title = "Standardisation without a schema",
         Server = "each column's exact mean and variance",

@@ -71,6 +71,5 @@ internal static class TreeDeclarations
             SumsStaySecret = true,
             PartiesLead = true,
         },
-        EarlierRounds.JointTrees,
     ];
 }

@@ -64,7 +64,7 @@ internal static partial class SchemaText
     public static string Write(MappingDocument mapping) => JsonSerializer.Serialize(mapping, Readable.MappingDocument) + "\n";
 
     /// <exception cref="InvalidDataException">The schema is invalid.</exception>
-    public static TableSchema Parse(ReadOnlySpan<byte> json, Func<FieldDocument, FieldDocument>? convert = null)
+    public static TableSchema Parse(ReadOnlySpan<byte> json)
     {
         try
         {
@@ -76,8 +76,7 @@ internal static partial class SchemaText
                 );
             }
 
-            var converted = document.Fields.Select(f => f is null || convert is null ? f : convert(f));
-            var fields = converted.Select(f => FieldOf(f, document.MissingValues));
+            var fields = document.Fields.Select(f => FieldOf(f, document.MissingValues));
             return new TableSchema([.. fields], document.Target, KeyOf(document.PrimaryKey));
         }
         catch (JsonException e)

@@ -49,12 +49,12 @@ public sealed partial record TableSchema
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid; the message names the file.</exception>
-    public static TableSchema Read(string path) => Read(path, convert: null, isOfNewJob: true);
+    public static TableSchema Read(string path) => Read(path, isOfNewJob: true);
 
     /// <summary>Reads the schema of a run that has begun, which must keep its reading even if that has lost a declaration.</summary>
-    internal static TableSchema ReadStored(string path) => Read(path, convert: null, isOfNewJob: false);
+    internal static TableSchema ReadStored(string path) => Read(path, isOfNewJob: false);
 
-    private static TableSchema Read(string path, Func<FieldDocument, FieldDocument>? convert, bool isOfNewJob)
+    private static TableSchema Read(string path, bool isOfNewJob)
     {
         try
         {
@@ -64,7 +64,7 @@ public sealed partial record TableSchema
             }
 
             byte[] json = File.ReadAllBytes(path);
-            var schema = SchemaText.Parse(json, convert);
+            var schema = SchemaText.Parse(json);
             string[] lost = isOfNewJob ? [.. LostDeclarations.In(schema, SchemaText.OthersIn(json))] : [];
             return lost is [] ? schema : throw new InvalidDataException($"The schema is invalid: {string.Join("; ", lost)}.");
         }

@@ -30,7 +30,8 @@ public sealed class DeclarationTests : FolderTests
         var constants = typeof(TableRun)
             .GetFields(BindingFlags.Static | BindingFlags.Public)
             .Select(f => f.GetValue(null))
-            .OfType<string>();
+            .OfType<string>()
+            .Select(name => name == TableRun.Preparation ? QueryLevels.SubjectOf(name, Privacy.ProtectionLevel.Strict) : name);
         Assert.All([.. constants, RollCall.Subject, PrivateTraining.Subject], name => Assert.True(Declarations.Find(name)?.TrainsWeights));
     }
 

@@ -132,7 +132,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         {
             ["counts"] =
                 "Rows Values Levels Crossed Numbers Complete Incomplete Dropped ScreenedRows ScreenedField ScreenedCrossed "
-                + "AnyOfLevels AnyOfCrossed AnyIncomplete AnyMissing",
+                + "AnyIncomplete AnyMissing",
             ["persons"] = "Persons",
             ["sites with values"] = "EmptySites",
             ["moments"] = "Moments CompleteSum",

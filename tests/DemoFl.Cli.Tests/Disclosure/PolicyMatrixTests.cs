@@ -35,7 +35,7 @@ public sealed class PolicyMatrixTests : FolderTests
             d.Protection switch
             {
                 Protection.Dp => null,
-                Protection.Audited or Protection.Release2 => "strict",
+                Protection.Audited or Protection.WithoutLevel => "strict",
                 _ => "dp",
             },
         ["layouts"] = _ => "plain",
@@ -131,7 +131,7 @@ public sealed class PolicyMatrixTests : FolderTests
 
             Assert.Equal(terms.Noise is null, Refuses("max-epsilon: 10"));
             Assert.Equal(terms.Noise is null, Refuses("level: dp"));
-            Assert.Equal(declared.Protection == Protection.Release2, Refuses("level: audited"));
+            Assert.Equal(declared.Protection == Protection.WithoutLevel, Refuses("level: audited"));
             Assert.Equal(declared.Standardizes || declared.Protection == Protection.Audited, Refuses("standardize: false"));
         }
     }

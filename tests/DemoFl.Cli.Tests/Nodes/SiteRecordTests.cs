@@ -169,7 +169,7 @@ public sealed class SiteRecordTests : FolderTests
         new(
             new RunId(run),
             new Round(1),
-            new(TableRun.Preparation, default, 1),
+            new(TableRun.Filling, default, 1),
             Layout.Masked,
             [.. SitesOf(sites)],
             sites,

@@ -53,7 +53,7 @@ internal static class DisclosurePage
 
     private static string Section(IGrouping<string, Declaration> task)
     {
-        var entries = task.OrderBy(declared => declared.Protection == Protection.Release2).Select(Entry);
+        var entries = task.OrderBy(declared => declared.Protection == Protection.WithoutLevel).Select(Entry);
         return $"\n## {task.Key}\n{string.Concat(entries)}";
     }
 
@@ -64,7 +64,7 @@ internal static class DisclosurePage
         {
             Protection.Training => "Without a level",
             Protection.ByName => "If you allow it by name",
-            Protection.Release2 => "Without a level",
+            Protection.WithoutLevel => "Without a level",
             Protection.Approved => "If you approve it",
             _ => $"At level `{protection.ToString().ToLowerInvariant()}`",
         };

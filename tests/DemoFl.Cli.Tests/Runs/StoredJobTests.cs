@@ -60,7 +60,7 @@ public sealed class StoredJobTests : FolderTests
         Begin(job.Folder, desk.Make(job.Settings));
         File.Delete(Folder["schema.json"]);
         _ = unitNow is null ? null : TextOf("linear", $"'unit': '{unitNow}'");
-        Assert.Equal(inputs, (await store.ChangeAsync(1, new JobResults(store, desk).Adopt))!.Inputs.Count);
+        Assert.Equal(inputs, (await store.ChangeAsync(1, new JobAdoption(store, desk).Adopt))!.Inputs.Count);
     }
 
     [Fact]

@@ -38,6 +38,7 @@ async function main() {
   const status = await ask(coordinator, 'GetStatus');
   const operator = new grpc.Metadata();
   operator.set('authorization', `Bearer ${token}`);
+  operator.set('demofl-protocol', '2');
   const listed = await ask(new services.demofl.v1.Jobs(jobs, credentials), 'List', operator);
   const { code, info } = await refusal(coordinator);
   console.log(health.status, status.rounds_wanted, ...listed.jobs.map((job) => job.name), code, info.domain, info.reason);

@@ -55,7 +55,7 @@ def refusal(channel):
 with connect(server) as channel, connect(jobs) as desk:
     health = method(channel, "/grpc.health.v1.Health/Check")({})
     status = method(channel, "/demofl.v1.Coordinator/GetStatus")({})
-    operator = (("authorization", f"Bearer {token}"),)
+    operator = (("authorization", f"Bearer {token}"), ("demofl-protocol", "2"))
     listed = method(desk, "/demofl.v1.Jobs/List")({}, metadata=operator)
     code, info = refusal(channel)
     print(health.status, status.rounds_wanted, *(job.name for job in listed.jobs), code, info.domain, info.reason)

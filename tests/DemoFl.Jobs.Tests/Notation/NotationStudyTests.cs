@@ -109,7 +109,7 @@ public sealed class NotationStudyTests : InMemoryFolderTests
         var job = JobFile.Read(null, [.. keys, "where=as.Date(at) == '2020-01-31'"]);
 
         var refusal = Assert.ThrowsAny<FormatException>(() => JobFactory.Make(job));
-        var kept = JobFactory.Make(job.WithEarlierExpressions()[0]);
+        var kept = JobFactory.Make(job.ForResuming());
         var dropped = JobFactory.Make(JobFile.Read(null, [.. keys, "where=as_date(at) == '2020-01-31'"]));
 
         Assert.Contains("write as_date(at)", refusal.Message, StringComparison.Ordinal);

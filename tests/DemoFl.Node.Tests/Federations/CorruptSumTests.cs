@@ -50,19 +50,6 @@ public sealed class CorruptSumTests
         federation.AssertMoved(rounds: 1);
     }
 
-    /// <summary>A node with secret sums of its own joins like an earlier one.</summary>
-    [Fact]
-    public async Task Run_OneNodeDeclaresNoChecksums_HasNoneForAnybody()
-    {
-        var own = new Dictionary<string, IPartySubject> { ["own"] = new Trees.VerifiedTreeParty(() => null!) };
-        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
-        federation.JoinAll(3, (options, i) => i == 0 ? options with { Subjects = own } : options);
-
-        var request = (await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>()).Spec;
-        Assert.False(request.HasChecksum || request.LocksSums);
-        await federation.CompleteAsync();
-    }
-
     private static void Join(Federation federation, FlippingWire wire) =>
         federation.JoinAll(3, (options, i) => i == 0 ? options with { Server = wire.Address } : options);
 

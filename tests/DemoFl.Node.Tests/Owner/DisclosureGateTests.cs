@@ -102,13 +102,24 @@ public sealed class DisclosureGateTests : FolderTests
     }
 
     [Fact]
-    public void Party_OfSecretSums_NeedsALeaderThatIsAParty()
+    public void Party_OfSecretSums_NeedsEveryLeaderToBeAParty()
     {
-        var subjects = new Dictionary<string, IPartySubject> { [VerifiedTreeRun.Subject] = new VerifiedTreeParty(() => null!) };
+        var subjects = new Dictionary<string, IPartySubject> { [TreeDeclarations.Verified] = new VerifiedTreeParty(() => null!) };
         var gate = DisclosureGate.Of(_options with { Subjects = subjects });
-        var order = OrderOf(VerifiedTreeRun.Subject);
-        Assert.Contains("no leader is a party", gate.AsParty(order, OwnerPolicyTests.Leaders())?.Told, StringComparison.Ordinal);
-        Assert.Null(gate.AsParty(order with { Participants = [Some.Node(2)] }, OwnerPolicyTests.Leaders()));
+        var leaders = OwnerPolicyTests.Leaders();
+        var order = OrderOf(TreeDeclarations.Verified) with { Participants = [.. leaders.Seats.Select(seat => seat.Holder)] };
+
+        Assert.Null(gate.AsParty(order, leaders));
+        var refusal = gate.AsParty(order with { Participants = order.Participants[1..] }, leaders);
+        Assert.Contains("a leader is not a party", refusal?.Told, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Objection_RoundWithoutAChecksum_IsRefused()
+    {
+        string? objection = DisclosureGate.Of(_options).Objection(OrderOf(TreeRun.Subject) with { HasChecksum = false });
+
+        Assert.Contains("no checksum", objection, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -163,7 +174,7 @@ public sealed class DisclosureGateTests : FolderTests
         var entered = OwnerBook.Open(Folder["t.book"]);
         entered.EnterNoised(1);
 
-        Assert.All(["cox-strict", "histogram-audited", "preparation-strict", "study", "trees", "statistics"], subject =>
+        Assert.All(["cox-strict", "histogram-audited", "preparation-strict", "study", "trees", "statistics-strict"], subject =>
         {
             Assert.Throws<NoAnswerException>(() => gate.Charge(OrderOf(subject), new ExactAnswer([1])));
             Assert.Throws<NoAnswerException>(() => gate.Charge(OrderOf(subject), new ExactAnswer([1]) { Book = opened }));
@@ -183,5 +194,8 @@ public sealed class DisclosureGateTests : FolderTests
         DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
 
     private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null, ulong round = 1) =>
-        new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default);
+        new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default)
+        {
+            HasChecksum = subject != "own" && Declarations.Find(subject) is not { SumsStaySecret: true },
+        };
 }

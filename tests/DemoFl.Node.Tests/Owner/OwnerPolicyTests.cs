@@ -52,7 +52,7 @@ public sealed class OwnerPolicyTests
 
         // On tables, the rounds before and behind training belong to it, whatever else may be asked.
         var tables = new SubjectOrder(
-            default, new Round(1), new SubjectTerms(TableRun.Preparation, default, 8), Layout.Masked, [], 3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+            default, new Round(1), new SubjectTerms(TableRun.Filling, default, 8), Layout.Masked, [], 3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
         Assert.Empty(new OwnerPolicy { Subjects = ["histogram"] }.Refuses(JobFacts.Of(tables, null)));
         Assert.Equal("standardize", Assert.Single(new OwnerPolicy { Standardize = false }.Refuses(JobFacts.Of(tables, null))).Setting);
     }
@@ -64,7 +64,7 @@ public sealed class OwnerPolicyTests
         var policy = new OwnerPolicy { MaxEpsilon = 1 };
         Assert.Empty(policy.Refuses(JobFacts.Of(OrderOf(PrivateTraining.Subject, new NoiseTerms(1, 1, 1, PrivacyUnit.Record)), null)));
         Assert.Equal("max-epsilon", Assert.Single(policy.Refuses(JobFacts.Of(OrderOf("histogram", null), null))).Setting);
-        Assert.Equal("max-epsilon", Assert.Single(policy.Refuses(JobFacts.Of(OrderOf(TableRun.Preparation, null), null))).Setting);
+        Assert.Equal("max-epsilon", Assert.Single(policy.Refuses(JobFacts.Of(OrderOf(TableRun.Filling, null), null))).Setting);
 
         static SubjectOrder OrderOf(string subject, NoiseTerms? noise) => new(
             default, new Round(1), new SubjectTerms(subject, default, 8) { Noise = noise }, Layout.Masked, [], 3, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));

@@ -9,12 +9,10 @@ public sealed class JobsServiceTests : FolderTests
     private readonly FakeTimeProvider _clock = Some.Clock();
 
     /// <summary>
-    /// A job may be queued for hours without events. Clients of earlier releases would mistake a keep-alive for an event.
+    /// A job may be queued for hours without events.
     /// </summary>
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Follow_JobInWhichNothingHappens_SpeaksUpToWhoTakesIt(bool takesKeepAlives)
+    [Fact]
+    public async Task Follow_JobInWhichNothingHappens_SendsKeepAlives()
     {
         var store = JobStore.Open(Folder.Path);
         uint number = (await store.AddAsync("job", new Dictionary<string, string>(), _clock.GetUtcNow())).Number;
@@ -22,7 +20,7 @@ public sealed class JobsServiceTests : FolderTests
         using var hangUp = new CancellationTokenSource();
         var lines = new FakeResponses<JobEventLine>();
         var following = new JobsService(store, null!, null!, keepAlives, _clock).Follow(
-            new JobNumber { Number = number, KeepAlive = takesKeepAlives },
+            new JobNumber { Number = number },
             lines,
             new FakeCall(hangUp.Token) { UserState = { [Caller.Key] = new Caller("vera", AccessRole.Viewer, "", "", null!) } }
         );
@@ -31,8 +29,8 @@ public sealed class JobsServiceTests : FolderTests
             _clock.Advance(TimeSpan.FromSeconds(1));
         }
 
-        Assert.Equal(takesKeepAlives, lines.Frames.TryRead(out var line));
-        Assert.True(line is null || line.IsKeepAlive());
+        Assert.True(lines.Frames.TryRead(out var line));
+        Assert.True(line.IsKeepAlive());
         await hangUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => following);
     }

@@ -89,11 +89,4 @@ public sealed class TableSchemaPropertyTests : ValueTests
         Assert.Equal(Schema("'type': 'date'"), schema);
         Assert.EndsWith("exclusiveMinimum.", Assert.Single(TableCheck.Of(Column("2021-03-05"), schema).Notes), StringComparison.Ordinal);
     }
-
-    [Theory]
-    [InlineData("'type': 'number', 'decimalChar': ',', 'groupChar': '.', 'constraints': {'exclusiveMaximum': 5}", "'type': 'number'")]
-    [InlineData("'type': 'date', 'format': '%d/%m/%Y', 'exclude': true", "'type': 'date'")]
-    [InlineData("'type': 'boolean', 'trueValues': ['ill', 'sick']", "'type': 'boolean', 'trueValues': ['ill']")]
-    public void ReadAsRelease2_LaterProperties_AreIgnored(string properties, string expected) =>
-        Assert.Equal(Schema(expected), TableSchema.ReadAsRelease2(Folder.Write("schema.json", Schema(properties).ToFileJson())));
 }
