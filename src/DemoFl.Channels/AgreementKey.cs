@@ -7,8 +7,7 @@ namespace DemoFl.Channels;
 /// A fresh ECDH P-256 key: one per slot for the holder that offers it, one per answer for a party. Lives in memory only.
 /// Thread-safe: agreements under one key take turns.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgreementKey : IDisposable
+internal sealed class AgreementKey : IDisposable
 {
     /// <summary>The size of a public key: an uncompressed point, 0x04 || X || Y (SEC 1, section 2.3.3).</summary>
     public const int PublicKeySize = CurveKey.PointSize;

@@ -1,8 +1,7 @@
 namespace DemoFl.Channels;
 
 /// <summary>Which end of a pair channel a process is. The two ends seal under different keys.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ChannelRole
+internal enum ChannelRole
 {
     /// <summary>The end that offered its key: a leader, once per slot it takes.</summary>
     Holder,

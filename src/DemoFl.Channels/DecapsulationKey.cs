@@ -13,8 +13,7 @@ namespace DemoFl.Channels;
 /// Always uses BouncyCastle, so that every node runs the tested code; the platform supports ML-KEM only with the newest system libraries.
 /// The key is cleared on disposal, but the library's temporary heap buffers are not.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DecapsulationKey : IDisposable
+internal sealed class DecapsulationKey : IDisposable
 {
     /// <summary>The size of an encapsulation key.</summary>
     public const int EncapsulationKeySize = 1184;

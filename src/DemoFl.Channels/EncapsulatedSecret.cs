@@ -10,8 +10,7 @@ namespace DemoFl.Channels;
 /// An ML-KEM-768 shared secret (FIPS 203): the post-quantum half of the key agreement, which protects recorded traffic if ECDH is broken
 /// later. Both ends pass it to <see cref="AgreementKey.Agree"/> and then dispose it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EncapsulatedSecret : IDisposable
+internal sealed class EncapsulatedSecret : IDisposable
 {
     /// <summary>The size of a secret in bytes.</summary>
     public const int Size = 32;

@@ -1,8 +1,7 @@
 namespace DemoFl.Channels;
 
 /// <summary>Why <see cref="PairChannel.TryOpen"/> refused a message. A refused message changes nothing in the channel.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum OpenFailure
+internal enum OpenFailure
 {
     /// <summary>Not refused: the message is authentic and new.</summary>
     None,

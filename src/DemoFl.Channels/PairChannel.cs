@@ -20,8 +20,7 @@ namespace DemoFl.Channels;
 /// Not thread-safe: a channel has one owner. After <see cref="Dispose"/> every call throws <see cref="ObjectDisposedException"/>.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PairChannel : IDisposable
+internal sealed class PairChannel : IDisposable
 {
     /// <summary>How many rounds past <see cref="Round"/> the channel can reach; beyond, the pair must agree on new keys.</summary>
     public const int MaxSkippedRounds = 4096;

@@ -13,8 +13,7 @@ namespace DemoFl.Coordinator;
 /// <summary>
 /// A run that this process coordinates, until the run ends or fails over. The host feeds it the nodes' sessions and vectors.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatedRun : IDisposable
+internal sealed class CoordinatedRun : IDisposable
 {
     private readonly RoundWork _work;
     private readonly CallFeed? _calls;

@@ -17,8 +17,7 @@ namespace DemoFl.Coordinator;
 /// checkpoints, evaluation) runs in <see cref="RoundWork"/> and returns as an input. Other threads read snapshots of the machine, or its
 /// view through <see cref="Look"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatorLoop(
+internal sealed class CoordinatorLoop(
     CoordinatorMachine machine,
     Job job,
     (string Name, IdentityKey Key) self,

@@ -3,8 +3,7 @@ using DemoFl.Coordinator.Sessions;
 namespace DemoFl.Coordinator;
 
 /// <summary>Observes a coordinator's inputs. Called sequentially from its loop; must return quickly and not throw.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILoopWatcher
+internal interface ILoopWatcher
 {
     /// <summary>Called with each input and the state before the state machine processes it.</summary>
     void Hears(CoordinatorInput input, CoordinatorView before);

@@ -10,7 +10,7 @@ namespace DemoFl.Relay;
 /// <param name="Rules">The protocol's rules; the run id is filled in from the run folder.</param>
 /// <param name="Model">The embedded model that the parameters belong to; null when only the nodes' own trainers know it.</param>
 /// <param name="HeldOut">Held-out examples for evaluating every committed model, or null. Requires a model.</param>
-public sealed record Job(
+internal sealed record Job(
     string Text,
     ParameterLayout Parameters,
     ReadOnlyMemory<float> Start,

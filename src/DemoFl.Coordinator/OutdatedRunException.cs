@@ -4,8 +4,7 @@ namespace DemoFl.Relay;
 /// A node has this server's own word of a term or round that the run's journal does not know: the run folder is an older copy, and its run must go on under
 /// another id (<see cref="Backups.RunBackup.Renew"/>).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OutdatedRunException(string folder, Term term, Round round, RunHead head) : IOException(
+internal sealed class OutdatedRunException(string folder, Term term, Round round, RunHead head) : IOException(
     $"The run in {folder} is stale: it ends at term {term} and round {round}, but a node holds this server's signature for term {head.Term} and round {head.Round}")
 {
     /// <summary>What the node has.</summary>

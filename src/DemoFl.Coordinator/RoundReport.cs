@@ -6,7 +6,7 @@ namespace DemoFl.Relay;
 /// The report of a committed round. Loss and accuracy are on the held-out set, and NaN without one. The training metrics are aggregated
 /// over the parties, and NaN if they measured none. Bytes are counted at the server, as gRPC messages with their framing.
 /// </summary>
-public sealed record RoundReport(
+internal sealed record RoundReport(
     Round Round, int Parties, int Intersection, int Leaders, double Seconds, double Loss, double Accuracy, double TrainingLoss,
     double TrainingAccuracy, double ClippedShare, TrafficCount Traffic,
     TrainingStage Stage = TrainingStage.Training)

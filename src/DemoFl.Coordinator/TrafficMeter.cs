@@ -4,8 +4,7 @@ using Google.Protobuf;
 namespace DemoFl.Coordinator;
 
 /// <summary>Which account a message belongs to.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum Traffic
+internal enum Traffic
 {
     VectorUp,
     SumUp,
@@ -17,8 +16,7 @@ public enum Traffic
 }
 
 /// <summary>Counts message bytes. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrafficMeter
+internal sealed class TrafficMeter
 {
     private const int FrameHeaderBytes = 5;
 

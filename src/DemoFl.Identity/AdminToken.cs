@@ -6,7 +6,7 @@ using DemoFl.Storage;
 namespace DemoFl.Identity;
 
 /// <summary>What a server's operators show to have it do something. Immutable; never printed.</summary>
-public sealed class AdminToken
+internal sealed class AdminToken
 {
     /// <summary>The shortest token, in characters: nobody is kept from trying.</summary>
     public const int MinLength = 32;

@@ -8,7 +8,7 @@ namespace DemoFl.Identity;
 /// The identity of a node or of a server: an ECDSA P-256 key. Its id is the SHA-256 of the encoded public key. On disk it is a
 /// PKCS#8 PEM file that only its owner may read. Thread-safe, except that nobody may use a key that is being disposed.
 /// </summary>
-public sealed class IdentityKey : IDisposable
+internal sealed class IdentityKey : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly ECDsa _key;

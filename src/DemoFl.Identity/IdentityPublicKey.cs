@@ -6,7 +6,7 @@ namespace DemoFl.Identity;
 /// The one accepted encoding of a public key: the 91-byte DER SubjectPublicKeyInfo of an uncompressed point on P-256, named curve
 /// (RFC 5480). Other encodings of the same key are refused: an id is the hash of the encoding, and one key must not have two ids.
 /// </summary>
-public static class IdentityPublicKey
+internal static class IdentityPublicKey
 {
     /// <summary>The size of an encoded public key, in bytes.</summary>
     public const int Size = 91;

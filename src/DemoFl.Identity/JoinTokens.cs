@@ -14,7 +14,7 @@ namespace DemoFl.Identity;
 /// Redemptions go to a second file, the server's own: the same path with ".redeemed", lines of a token's hash and the id of the node
 /// that used it up. Thread-safe; one server to a file.
 /// </remarks>
-public sealed class JoinTokens
+internal sealed class JoinTokens
 {
     /// <summary>The most tokens of a file.</summary>
     public const int MaxTokens = 4096;

@@ -6,7 +6,7 @@ namespace DemoFl.Identity;
 /// The rule for the names of nodes: 1 to 63 characters out of a-z, 0-9, '-', '.' and '_', the first one a letter or a digit. Such a
 /// name is safe in a file name, a URN, a log line and on a command line.
 /// </summary>
-public static class NodeName
+internal static class NodeName
 {
     /// <summary>The longest name, in characters.</summary>
     public const int MaxLength = 63;

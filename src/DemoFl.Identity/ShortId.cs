@@ -1,8 +1,7 @@
 namespace DemoFl.Identity;
 
 /// <summary>The form of an identity that people read: "alice-1a2b3c4d". Not unique enough to decide anything by.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ShortId
+internal static class ShortId
 {
     private const int PrefixSize = 4;
 

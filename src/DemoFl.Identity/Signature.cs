@@ -6,8 +6,7 @@ namespace DemoFl.Identity;
 /// ECDSA P-256 signatures over SHA-256 (FIPS 186-5), 64 bytes r || s (IEEE P1363). Thread-safe. ECDSA signatures are not unique: who
 /// sees one can make a second valid one for the same statement. Compare and hash statements, never signatures.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Signature
+internal static class Signature
 {
     /// <summary>The size of a signature, in bytes.</summary>
     public const int Size = 64;

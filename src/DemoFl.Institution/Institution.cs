@@ -8,7 +8,7 @@ namespace DemoFl.Institution;
 /// A running institution: it agrees with the others, its node takes part in every round, and when they elect it, it coordinates (DESIGN section 8). Dispose stops
 /// it; the others go on as long as they are a majority.
 /// </summary>
-public sealed class Institution : IAsyncDisposable
+internal sealed class Institution : IAsyncDisposable
 {
     private static readonly TimeSpan LastCommitPatience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);

@@ -5,7 +5,7 @@ using DemoFl.Relay;
 namespace DemoFl.Institution;
 
 /// <summary>What an institution's operator would want to see, wherever the coordinator is.</summary>
-public abstract record InstitutionEvent
+internal abstract record InstitutionEvent
 {
     private InstitutionEvent()
     {
@@ -50,7 +50,7 @@ public abstract record InstitutionEvent
 /// Watches an institution: its own events, those of its node, and, while it coordinates, those of the run. Calls may come from several threads, must return
 /// quickly and not throw.
 /// </summary>
-public interface IInstitutionObserver : IRunObserver, INodeObserver
+internal interface IInstitutionObserver : IRunObserver, INodeObserver
 {
     /// <summary>Something happened.</summary>
     void On(InstitutionEvent happened);

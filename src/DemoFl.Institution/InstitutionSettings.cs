@@ -10,7 +10,7 @@ using DemoFl.Relay;
 namespace DemoFl.Institution;
 
 /// <summary>Who an institution is, with whom it trains, what it brings and what it accepts.</summary>
-public sealed record InstitutionSettings
+internal sealed record InstitutionSettings
 {
     /// <summary>All of them, this one among them.</summary>
     public required PeerList Peers { get; init; }

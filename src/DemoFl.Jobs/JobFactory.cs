@@ -4,7 +4,7 @@ using DemoFl.Relay;
 namespace DemoFl.Jobs;
 
 /// <summary>Builds a runnable job from its settings, loading its data and any initial model. Thread-safe.</summary>
-public static class JobFactory
+internal static class JobFactory
 {
     /// <summary>Builds the job, of any task, for <c>Server.StartAsync</c>.</summary>
     /// <exception cref="FormatException">

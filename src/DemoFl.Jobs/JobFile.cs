@@ -7,7 +7,7 @@ namespace DemoFl.Jobs;
 /// Reads a job file as <c>demofl run</c> and <c>demofl server</c> do. Overrides take precedence over the file, and the file over the
 /// defaults. Thread-safe.
 /// </summary>
-public static class JobFile
+internal static class JobFile
 {
     private static readonly SettingsFile Form = new("job file", "run", JobSettings.All.Select(s => s.Key));
 

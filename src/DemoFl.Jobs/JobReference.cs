@@ -1,7 +1,7 @@
 namespace DemoFl.Jobs;
 
 /// <summary>Every key of a job file with its default, range and meaning, in three forms.</summary>
-public static class JobReference
+internal static class JobReference
 {
     /// <summary>Plain text, one line per key.</summary>
     public static string Text =>

@@ -8,7 +8,7 @@ namespace DemoFl.Jobs;
 /// A job's settings; the job key reference gives their meanings and ranges. <see cref="JobFile"/> returns only valid, consistent values,
 /// and <see cref="JobFactory"/> builds the job. Immutable.
 /// </summary>
-public sealed partial class JobValues
+internal sealed partial class JobValues
 {
     /// <summary>The most rounds that a job may have.</summary>
     public const int MaxRounds = 1_000_000;

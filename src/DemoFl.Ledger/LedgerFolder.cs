@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 
 /// <summary>A ledger's files: <c>terms.json</c>, and a file for each block.</summary>
 /// <param name="path">The folder.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerFolder(string path)
+internal sealed class LedgerFolder(string path)
 {
     private const string Ending = ".block";
 

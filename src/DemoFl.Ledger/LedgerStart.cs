@@ -5,8 +5,7 @@ namespace DemoFl.Ledger;
 /// <summary>The point from which a ledger starts or resumes.</summary>
 /// <param name="State">State after the last block.</param>
 /// <param name="Titles">Announcements of all blocks, in order, starting with genesis.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LedgerStart(LedgerState State, IReadOnlyList<BlockMessage.Found> Titles)
+internal sealed record LedgerStart(LedgerState State, IReadOnlyList<BlockMessage.Found> Titles)
 {
     /// <summary>The starting point of an empty ledger.</summary>
     public static LedgerStart Of(LedgerTerms terms)

@@ -6,7 +6,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 // The terms of versions 3 to 5. A ledger is written in the lowest version that holds its terms, so that its hash never changes.
-public sealed partial record LedgerTerms
+internal sealed partial record LedgerTerms
 {
     private const int ExtendedVersion = 3,
         StepVersion = 4,

@@ -10,8 +10,7 @@ namespace DemoFl.Ledger;
 /// <summary>
 /// Genesis configuration of a ledger: parties and training settings. All parties agree on it before the first block, and it never changes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record LedgerTerms
+internal sealed partial record LedgerTerms
 {
     /// <summary>Maximum number of parties.</summary>
     public const int MaxHolders = 1_000;
@@ -169,5 +168,4 @@ public sealed partial record LedgerTerms
 /// <summary>A party of a ledger.</summary>
 /// <param name="Name">Display name.</param>
 /// <param name="Key">The public key (<see cref="IdentityPublicKey"/>).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LedgerHolder(string Name, ImmutableArray<byte> Key);
+internal sealed record LedgerHolder(string Name, ImmutableArray<byte> Key);

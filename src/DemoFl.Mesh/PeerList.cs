@@ -9,7 +9,7 @@ namespace DemoFl.Institution;
 /// <param name="Members">
 /// <see cref="MinMembers"/> to <see cref="ConsensusRules.MaxMembers"/> of them, with different names, keys and addresses.
 /// </param>
-public sealed partial record PeerList(string Run, ImmutableArray<Peer> Members)
+internal sealed partial record PeerList(string Run, ImmutableArray<Peer> Members)
 {
     /// <summary>The fewest of whom one may be away while the others agree.</summary>
     public const int MinMembers = 3;

@@ -7,7 +7,7 @@ namespace DemoFl.Node;
 /// <param name="name">The party's name.</param>
 /// <param name="data">Its examples.</param>
 /// <param name="turns">A place for each core that the parties of a process may train on: who trains has one, and borrows those that nobody wants.</param>
-public sealed class EmbeddedTrainer(string name, Dataset data, SemaphoreSlim turns) : ITrainer, IAnswersSubjects, IValidator
+internal sealed class EmbeddedTrainer(string name, Dataset data, SemaphoreSlim turns) : ITrainer, IAnswersSubjects, IValidator
 {
     private LocalParty? _party;
 

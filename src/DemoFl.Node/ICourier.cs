@@ -7,7 +7,7 @@ namespace DemoFl.Node;
 /// Carries a node's envelopes, which only their receivers can open, for as long as the node stays with one coordinator. An envelope names its receiver on the way out
 /// and its sender on the way in. Thread-safe, with one reader of <see cref="Incoming"/>.
 /// </summary>
-public interface ICourier : IDisposable
+internal interface ICourier : IDisposable
 {
     /// <summary>What others sent; and what of this node's could not be delivered, marked as refused.</summary>
     IAsyncStreamReader<Envelope> Incoming { get; }

@@ -10,7 +10,7 @@ namespace DemoFl.Node;
 /// <param name="Layout">How updates reach the sum.</param>
 /// <param name="Leaders">N_l.</param>
 /// <param name="KMin">k_min.</param>
-public sealed record JobTerms(string Model, InputShape Input, int Classes, ParameterLayout Tensors, Layout Layout, int Leaders, int KMin)
+internal sealed record JobTerms(string Model, InputShape Input, int Classes, ParameterLayout Tensors, Layout Layout, int Leaders, int KMin)
 {
     /// <summary>What the layout means.</summary>
     public Delivery Delivery => Delivery.Of(Layout);
@@ -90,7 +90,7 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
 }
 
 /// <summary>Trains one party's update. One call at a time.</summary>
-public interface ITrainer
+internal interface ITrainer
 {
     /// <summary>Says what keeps this trainer from doing the job, or null. Asked at every join, unless it is training for that job.</summary>
     Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation);

@@ -9,7 +9,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Node;
 
 /// <summary>Who a node is, whom it trusts and what it brings.</summary>
-public sealed record NodeOptions
+internal sealed record NodeOptions
 {
     /// <summary>What <see cref="Patience"/> is where nothing else is said.</summary>
     public static readonly TimeSpan DefaultPatience = TimeSpan.FromSeconds(60);

@@ -4,7 +4,7 @@ namespace DemoFl.Node;
 /// The server and this node cannot work together, and trying again would not help: wrong key, unknown token, a job this node's owner does
 /// not accept. The text says what and what to do.
 /// </summary>
-public sealed class NodeRefusedException : Exception
+internal sealed class NodeRefusedException : Exception
 {
     /// <inheritdoc/>
     public NodeRefusedException(string message)

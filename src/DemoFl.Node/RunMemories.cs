@@ -6,7 +6,7 @@ namespace DemoFl.Node;
 /// What a process knows of the runs it has taken part in, whoever coordinates them: a node that forgot would let a round or a term be played twice. For one node at
 /// a time. Disposing clears what is held for a sum, and cancels the training.
 /// </summary>
-public sealed class RunMemories : IAsyncDisposable
+internal sealed class RunMemories : IAsyncDisposable
 {
     /// <summary>Runs that a process can know of; a server that changes its run more often is not one to work with.</summary>
     private const int MaxRuns = 1_000;

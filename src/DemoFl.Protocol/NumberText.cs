@@ -3,8 +3,7 @@ using System.Globalization;
 namespace DemoFl.Protocol;
 
 /// <summary>Formats reported figures by significant digits, in the invariant culture. Only zero is shown as 0; infinity is Inf.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NumberText
+internal static class NumberText
 {
     /// <summary>A measurement with its trailing zeros: 0.5000, 356.5, 1.200e-07. Integer digits below 1e15 are all shown.</summary>
     /// <param name="value">The number.</param>

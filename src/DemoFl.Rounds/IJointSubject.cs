@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// A task whose aggregate stays secret: three leaders hold additive shares of it and reveal only the result of a three-party computation.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IJointSubject : IPartySubject
+internal interface IJointSubject : IPartySubject
 {
     /// <summary>Computes the round's public result at one leader. All three leaders return the same values.</summary>
     /// <param name="order">The round request.</param>

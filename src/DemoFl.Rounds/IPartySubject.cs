@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 /// A task, party side. <see cref="Objection"/> and <see cref="Committed"/> run on the node's event loop and must not block.
 /// <see cref="AnswerAsync"/> runs outside the loop, one call at a time.
 /// </summary>
-public interface IPartySubject
+internal interface IPartySubject
 {
     /// <summary>Returns the reason to refuse the round, or null. Called for every round, even if the party is not selected.</summary>
     string? Objection(RoundOrder order);
@@ -24,7 +24,7 @@ public interface IPartySubject
 }
 
 /// <summary>The coordinator's broadcast for a round, fetched on demand and verified against the round request.</summary>
-public interface IRoundContent
+internal interface IRoundContent
 {
     /// <summary>Fetches the content as bytes.</summary>
     Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation);
@@ -36,7 +36,7 @@ public interface IRoundContent
 }
 
 /// <summary>A party's answer before it is masked.</summary>
-public abstract class PartyAnswer
+internal abstract class PartyAnswer
 {
     /// <summary>
     /// The disclosure log through which this answer was entered, or null. At a protection level the node sends no exact answer without it.

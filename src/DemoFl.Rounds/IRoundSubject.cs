@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 /// <see cref="SubjectState"/>, which the coordinator stores; equal states give equal results in any process. Calls are not concurrent,
 /// except for <see cref="Show"/>.
 /// </summary>
-public interface IRoundSubject
+internal interface IRoundSubject
 {
     /// <summary>
     /// The task's name, in lower-case letters, digits and hyphens. Parties select a handler by it; owners list it in <c>--allow</c>.

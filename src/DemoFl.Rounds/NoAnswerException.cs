@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// A party cannot or will not answer a round. The message goes to the owner and the coordinator, so it must reveal nothing about the data
 /// beyond the refusal.
 /// </summary>
-public sealed class NoAnswerException(string message, Exception? inner = null) : Exception(message, inner)
+internal sealed class NoAnswerException(string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>The cause that the coordinator is told.</summary>
     internal DeclineCause Cause { get; init; } = DeclineCause.Refused;

@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 /// <param name="Vector">The exact sum of the answers; null for float32 answers.</param>
 /// <param name="Lanes">The exact sum of the counters; null for float32 answers.</param>
 /// <param name="Answers">The individual float32 answers, available only in the aggregation mode without privacy.</param>
-public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes, IReadOnlyList<IOpenAnswer> Answers)
+internal sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes, IReadOnlyList<IOpenAnswer> Answers)
 {
     /// <summary>The parties in the sum, B; null if the host does not name them.</summary>
     internal IEnumerable<NodeId>? PartyIds { get; init; }
@@ -31,7 +31,7 @@ public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes
 }
 
 /// <summary>A party's unmasked answer.</summary>
-public interface IOpenAnswer
+internal interface IOpenAnswer
 {
     /// <summary>The party's counters.</summary>
     ReadOnlySpan<byte> Lanes { get; }

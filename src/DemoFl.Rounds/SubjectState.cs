@@ -3,7 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>A task's state after a committed round. Immutable.</summary>
-public class SubjectState
+internal class SubjectState
 {
     /// <summary>Wraps the content without copying it.</summary>
     /// <param name="content">The broadcast from which parties answer the next round. The bytes must not be modified afterwards.</param>
@@ -31,7 +31,7 @@ public class SubjectState
 /// <summary>The result of applying a round to a state.</summary>
 /// <param name="State">The next state.</param>
 /// <param name="Totals">The totals published to all parties; zeros if the task has none.</param>
-public sealed record SubjectStep(SubjectState State, RoundTotals Totals)
+internal sealed record SubjectStep(SubjectState State, RoundTotals Totals)
 {
     /// <summary>A notice to users about the aggregate, or null.</summary>
     public CoordinatorEvent? Notice { get; init; }
@@ -47,7 +47,7 @@ public sealed record SubjectStep(SubjectState State, RoundTotals Totals)
 }
 
 /// <summary>The user-facing report of a state.</summary>
-public sealed record SubjectReport
+internal sealed record SubjectReport
 {
     /// <summary>The model's metrics on held-out examples; NaN if unknown.</summary>
     public Judgement HeldOut { get; init; } = new(double.NaN, double.NaN);

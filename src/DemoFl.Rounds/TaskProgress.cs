@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// <param name="Done">The completed units.</param>
 /// <param name="Total">The planned units. A run may stop early.</param>
 /// <param name="Unit">The unit's name in the singular.</param>
-public sealed record TaskProgress(
+internal sealed record TaskProgress(
     [property: JsonPropertyName("done")] int Done,
     int Total,
     [property: JsonPropertyName("unit")] string Unit = "round"

@@ -8,7 +8,7 @@ using DemoFl.Relay.Tls;
 namespace DemoFl.Relay;
 
 /// <summary>How a server listens, whom it trusts and where it keeps its run.</summary>
-public sealed record ServerSettings
+internal sealed record ServerSettings
 {
     /// <summary>Checkpoints kept besides the newest where nothing else is said.</summary>
     public const int DefaultOlderCheckpoints = Retention.DefaultOlderCheckpoints;

@@ -6,7 +6,7 @@ namespace DemoFl.Sharing;
 /// </summary>
 /// <param name="Clip">c of this round.</param>
 /// <param name="QuietRounds">Committed rounds in a row, up to this one, in which nothing was clipped at this c.</param>
-public readonly record struct ClipState(double Clip, int QuietRounds)
+internal readonly record struct ClipState(double Clip, int QuietRounds)
 {
     /// <summary>c is doubled when more than one in this many coordinates was clipped (0.1 %).</summary>
     public const int ClippedOneIn = 1000;

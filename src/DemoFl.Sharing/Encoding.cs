@@ -11,8 +11,7 @@ namespace DemoFl.Sharing;
 /// With b = k - ceil(log2 n_max), every encoded value lies in [-(2^(b-1) - 1), 2^(b-1) - 1], so that n_max of them
 /// stay strictly inside the signed range of k bits. One unit in the last place is c / (2^(b-1) - 1).
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Encoding
+internal sealed record Encoding
 {
     /// <summary>The smallest b that still carries an update; fewer bits are refused.</summary>
     public const int MinValueBits = 8;

@@ -11,8 +11,7 @@ namespace DemoFl.Sharing;
 /// </remarks>
 /// <param name="parties">n_max, the number of parties selected for the round.</param>
 /// <param name="tensors">The position of each tensor in the vector.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
+internal sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
 {
     /// <summary>A limit is 2^4 times the sum of magnitudes, rounded down to a power of two.</summary>
     private const int HeadroomBits = 4;

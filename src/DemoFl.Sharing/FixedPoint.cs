@@ -9,8 +9,7 @@ namespace DemoFl.Sharing;
 /// From floats to words of Z_2^k and, summed, back. All arithmetic is in IEEE doubles, in one fixed order and without
 /// fused multiply-add, so every machine gets the same bytes from the same input and rounding bits.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FixedPoint
+internal static class FixedPoint
 {
     /// <summary>Random bytes taken from the rounding source for each coordinate, in the order of the coordinates.</summary>
     public const int RoundingBytesPerCoordinate = 4;

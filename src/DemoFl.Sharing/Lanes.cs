@@ -9,8 +9,7 @@ namespace DemoFl.Sharing;
 /// <param name="LossSum">Training loss summed over the evaluated samples; shared in fixed point of 2^-20.</param>
 /// <param name="Correct">Correctly predicted samples.</param>
 /// <param name="Evaluated">Samples over which loss and correct were counted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Lanes(ulong SampleCount, ulong Clipped, double LossSum, ulong Correct, ulong Evaluated)
+internal sealed record Lanes(ulong SampleCount, ulong Clipped, double LossSum, ulong Correct, ulong Evaluated)
 {
     /// <summary>The number of these lanes. A round may append others.</summary>
     public const int Count = 5;

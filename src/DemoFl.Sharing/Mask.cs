@@ -9,8 +9,7 @@ namespace DemoFl.Sharing;
 /// Adds or subtracts PRG(s_ij), the share that a seed stands for: a party subtracts one for each slot, a leader adds up
 /// those of its slot. The keystream's bytes are read as little-endian words of the ring, hence uniform in Z_2^k.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Mask
+internal static class Mask
 {
     // Small enough for the first-level cache and the stack, large enough to amortise a call into the platform's AES.
     private const int PieceSize = 4096;

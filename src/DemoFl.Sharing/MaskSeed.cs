@@ -7,8 +7,7 @@ namespace DemoFl.Sharing;
 /// each AES-128-CTR from a zero counter (so a seed must never serve two rounds). Clear it by disposing. Reading is safe
 /// for concurrent use, disposing is not.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MaskSeed : IDisposable
+internal sealed class MaskSeed : IDisposable
 {
     /// <summary>Bytes of a seed.</summary>
     public const int Size = 32;

@@ -7,8 +7,7 @@ namespace DemoFl.Sharing;
 /// Quantises vectors to 8- or 16-bit ring elements after a <see cref="Rotation"/>. The ring's range is divided equally among the parties,
 /// so a sum of <see cref="MaxParties"/> vectors cannot overflow. Immutable and thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NarrowEncoding
+internal sealed record NarrowEncoding
 {
     private const double RandomRange = 1UL << 32;
 

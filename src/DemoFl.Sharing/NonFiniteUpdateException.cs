@@ -3,8 +3,7 @@ namespace DemoFl.Sharing;
 /// <summary>
 /// An update holds NaN or infinity and cannot be shared: training diverged. Names the coordinate, never its value.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NonFiniteUpdateException : Exception
+internal sealed class NonFiniteUpdateException : Exception
 {
     /// <summary>An update whose first bad coordinate is unknown.</summary>
     public NonFiniteUpdateException()

@@ -1,7 +1,7 @@
 namespace DemoFl.Sharing;
 
 // Access at any size, and vectors that overlay other memory.
-public sealed partial class RingVector
+internal sealed partial class RingVector
 {
     private const int ChunkBytes = LargeVectors.ChunkBytes;
 

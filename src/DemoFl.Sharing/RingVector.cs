@@ -4,7 +4,7 @@ namespace DemoFl.Sharing;
 /// d words of Z_2^k, little-endian, over one buffer, or in chunks above 2 GiB: the bytes that are summed are the bytes on the wire.
 /// Starts as zero. Not safe for concurrent writers; sums commute, so the order of additions never matters.
 /// </summary>
-public sealed partial class RingVector
+internal sealed partial class RingVector
 {
     private readonly byte[]? _buffer;
 

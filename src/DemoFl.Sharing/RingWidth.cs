@@ -4,7 +4,7 @@ namespace DemoFl.Sharing;
 /// k, the width in bits of one word of the ring Z_2^k in which updates are shared. The value of a member is its width.
 /// The default of a job is <see cref="Bits32"/>.
 /// </summary>
-public enum RingWidth
+internal enum RingWidth
 {
     /// <summary>Z_2^8: a quarter of the bytes of a float, for updates that a <see cref="Rotation"/> has turned.</summary>
     Bits8 = 8,

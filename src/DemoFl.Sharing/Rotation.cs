@@ -9,8 +9,7 @@ namespace DemoFl.Sharing;
 /// evens out magnitudes within a block, so few bits per value suffice. Being linear, it can be inverted after aggregation. Immutable and
 /// thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Rotation
+internal sealed class Rotation
 {
     /// <summary>The block length. Shorter vectors use the largest power of two that fits.</summary>
     public const int LongestBlock = 4096;

@@ -8,8 +8,7 @@ namespace DemoFl.Sharing;
 /// <param name="subtract">Takes an item off again.</param>
 /// <param name="run">Runs work where it holds nobody up; the task ends with it.</param>
 /// <typeparam name="T">What is summed, told apart by reference.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RunningSum<T>(Action<T> add, Action<T> subtract, Func<Action, Task> run)
+internal sealed class RunningSum<T>(Action<T> add, Action<T> subtract, Func<Action, Task> run)
     where T : class
 {
     private readonly Lock _gate = new();

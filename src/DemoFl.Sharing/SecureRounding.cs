@@ -7,8 +7,7 @@ namespace DemoFl.Sharing;
 /// The rounding bits of a real run: AES-128-CTR under a key drawn from the operating system, fresh for each instance.
 /// Not safe for concurrent use.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SecureRounding : IRoundingSource, IDisposable
+internal sealed class SecureRounding : IRoundingSource, IDisposable
 {
     private readonly AesCtr _stream;
 

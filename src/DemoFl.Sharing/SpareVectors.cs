@@ -6,8 +6,7 @@ namespace DemoFl.Sharing;
 /// The large arrays of a round, kept for the next one: to get them from the system anew, and cleared, costs more than to fill them. Holds what one round
 /// returned, three times d values. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SpareVectors
+internal sealed class SpareVectors
 {
     private readonly ConcurrentQueue<float[]> _parameters = new();
     private readonly ConcurrentQueue<RingVector> _words = new();

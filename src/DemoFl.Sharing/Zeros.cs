@@ -1,8 +1,7 @@
 namespace DemoFl.Sharing;
 
 /// <summary>Allocates large accumulator arrays.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Zeros
+internal static class Zeros
 {
     /// <summary>
     /// Allocates an array and writes its zeros explicitly. A fresh page that is read before it is written faults twice and interrupts all

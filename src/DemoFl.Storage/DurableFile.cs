@@ -6,8 +6,7 @@ namespace DemoFl.Storage;
 /// Files that are either wholly there after a crash or not at all. Thread-safe, but for two writers of one path: beside it they use one temporary
 /// file, which a failure removes and a crash may leave, for the next writer to replace. <see cref="WriteShared"/> is for them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static partial class DurableFile
+internal static partial class DurableFile
 {
     /// <summary>EINVAL: some network file systems make directories durable by themselves, or not at all, and have no call for it.</summary>
     private const int NotSupported = 22;

@@ -3,8 +3,7 @@ namespace DemoFl.Storage;
 /// <summary>A snapshot of a line-oriented file that may be written concurrently.</summary>
 /// <param name="Lines">The complete lines, without line breaks.</param>
 /// <param name="Rest">The bytes after the last line break: a write in progress, or one torn by a crash.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LineFile(IReadOnlyList<ReadOnlyMemory<byte>> Lines, ReadOnlyMemory<byte> Rest)
+internal sealed record LineFile(IReadOnlyList<ReadOnlyMemory<byte>> Lines, ReadOnlyMemory<byte> Rest)
 {
     /// <summary>Reads a file.</summary>
     /// <param name="path">The file.</param>

@@ -7,7 +7,7 @@ namespace DemoFl.Tables;
 /// <param name="Mark">The decimal mark of every column.</param>
 /// <param name="Encoding">The code page of a text file that is neither Unicode nor Windows-1252.</param>
 /// <param name="Sheet">The sheet of a workbook.</param>
-public sealed record TableOptions(
+internal sealed record TableOptions(
     bool? HasNames = null,
     DecimalMark Mark = DecimalMark.Unknown,
     Encoding? Encoding = null,

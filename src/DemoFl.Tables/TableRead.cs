@@ -1,8 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>One pass of a <see cref="TableReader"/> over a table, for a host that shows progress or shuts down. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TableRead
+internal sealed class TableRead
 {
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _cancellation;

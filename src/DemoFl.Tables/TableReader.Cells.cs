@@ -5,7 +5,7 @@ using System.Text;
 namespace DemoFl.Tables;
 
 // Access to cells for reading by a schema, which knows more notations than plain numbers.
-public sealed partial class TableReader
+internal sealed partial class TableReader
 {
     private readonly ColumnNumbers _typedNumbers = new(DecimalMark.Point);
     private readonly bool[] _haveCodes;

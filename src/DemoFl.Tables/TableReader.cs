@@ -7,8 +7,7 @@ namespace DemoFl.Tables;
 /// Streams a file as a table of named columns, in bounded memory. Delimiter, encoding, decimal mark and header are detected. Ambiguous
 /// input is rejected with its line and the option that resolves it. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class TableReader : IDisposable
+internal sealed partial class TableReader : IDisposable
 {
     /// <summary>Maximum number of columns.</summary>
     public const int MaxColumns = 65_536;

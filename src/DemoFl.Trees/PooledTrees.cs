@@ -7,8 +7,7 @@ namespace DemoFl.Trees;
 /// Centralised training on one table. The result is bit-identical to federated training on the same rows,
 /// unless equal rows are sampled or held out.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PooledTrees
+internal static class PooledTrees
 {
     /// <summary>Trains a model.</summary>
     /// <param name="task">The objective and schema.</param>

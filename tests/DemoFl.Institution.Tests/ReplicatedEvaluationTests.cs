@@ -14,7 +14,7 @@ public sealed class ReplicatedEvaluationTests
     [Theory]
     [InlineData(MetricSource.Validation, 5)]
     [InlineData(MetricSource.Training, 4)]
-    public async Task Institutions_Patience_AllStopAndKeepTheBestModel(MetricSource source, int rounds)
+    internal async Task Institutions_Patience_AllStopAndKeepTheBestModel(MetricSource source, int rounds)
     {
         var job = JobOf(Layout.Rotating, 10, Options);
         await using var alliance = await Alliance.StartAsync(3, _ => job, _ => new ValidatingTrainer(5_000, source, true));
@@ -45,7 +45,7 @@ public sealed class ReplicatedEvaluationTests
     [InlineData(MetricSource.Validation, 10)]
     [InlineData(MetricSource.Training, 10)]
     [InlineData(MetricSource.Validation, 2)]
-    public async Task Cluster_PartiesValidate_KeepsTheBestModel(MetricSource source, int rounds)
+    internal async Task Cluster_PartiesValidate_KeepsTheBestModel(MetricSource source, int rounds)
     {
         await using var cluster = ServerCluster.Of(3, JobOf(Layout.Masked, rounds, Options));
         await cluster.StartAllAsync();

@@ -323,7 +323,7 @@ public sealed class JobFileTests : FolderTests
     [InlineData("election=first", ElectionMode.First, true, 3)]
     [InlineData("intersect=coordinator", ElectionMode.Appointed, false, 3)]
     [InlineData("tenure=10", ElectionMode.Appointed, true, 10)]
-    public void Read_SoflAndAKeyOfItsOwn_TheKeyGoesAboveWhereverItStands(
+    internal void Read_SoflAndAKeyOfItsOwn_TheKeyGoesAboveWhereverItStands(
         string setting,
         ElectionMode election,
         bool leadersIntersect,

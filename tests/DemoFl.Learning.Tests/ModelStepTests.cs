@@ -11,7 +11,7 @@ public sealed class ModelStepTests
     [InlineData(ServerMethod.Momentum)]
     [InlineData(ServerMethod.Adam)]
     [InlineData(ServerMethod.Yogi)]
-    public void Add_StoredMomentsOfBuffers_AddsTheirDeltaAsItIs(ServerMethod method)
+    internal void Add_StoredMomentsOfBuffers_AddsTheirDeltaAsItIs(ServerMethod method)
     {
         var server = new ServerStep(method, 0.5, 0.9, 0.99, 0.001);
         var begun = Moments.Begin(server, Normed)!;

@@ -5,5 +5,5 @@ public sealed class MarketKey
 {
     private static readonly PaillierKey Shared = PaillierKey.Create(PaillierPublicKey.MinBits);
 
-    public PaillierKey Key => Shared;
+    internal PaillierKey Key => Shared;
 }

@@ -8,7 +8,7 @@ public sealed class AccuracyTests
     private const double DoubleRounding = 1.0 / (1L << 53);
     private const double FloatRounding = 1.0 / (1L << 24);
 
-    public static TheoryData<RingWidth, int, uint> Rounds
+    public static TheoryData Rounds
     {
         get
         {
@@ -28,7 +28,7 @@ public sealed class AccuracyTests
 
     [Theory]
     [MemberData(nameof(Rounds))]
-    public void Apply_UnclippedUpdates_StaysWithinTheBoundOfFedAvg(RingWidth ring, int parties, uint maxSampleCount)
+    internal void Apply_UnclippedUpdates_StaysWithinTheBoundOfFedAvg(RingWidth ring, int parties, uint maxSampleCount)
     {
         const int Length = 500;
         for (var seed = 0; seed < 4; seed++)

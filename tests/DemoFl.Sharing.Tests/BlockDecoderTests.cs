@@ -12,7 +12,7 @@ public sealed class BlockDecoderTests
     [RegistersTheory]
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
-    public void Apply_AnyLengthAndAlignment_EqualsOneCoordinateAfterAnother(RingWidth ring)
+    internal void Apply_AnyLengthAndAlignment_EqualsOneCoordinateAfterAnother(RingWidth ring)
     {
         for (var length = 0; length < 300; length++)
         {
@@ -36,7 +36,7 @@ public sealed class BlockDecoderTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Apply_WholeVector_EqualsOneCoordinateAfterAnother(RingWidth ring)
+    internal void Apply_WholeVector_EqualsOneCoordinateAfterAnother(RingWidth ring)
     {
         for (var seed = 0; seed < 100; seed++)
         {

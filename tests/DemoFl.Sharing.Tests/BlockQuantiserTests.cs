@@ -11,7 +11,7 @@ public sealed class BlockQuantiserTests
     [InlineData(RingWidth.Bits16, 256)]
     [InlineData(RingWidth.Bits32, 1)]
     [InlineData(RingWidth.Bits32, 37)]
-    public void Quantise_AnyLengthAndAlignment_EqualsScalarPath(RingWidth ring, int parties)
+    internal void Quantise_AnyLengthAndAlignment_EqualsScalarPath(RingWidth ring, int parties)
     {
         for (var length = 0; length < 300; length++)
         {
@@ -29,7 +29,7 @@ public sealed class BlockQuantiserTests
     [RegistersTheory]
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
-    public void Quantise_AroundTheClip_EqualsScalarPath(RingWidth ring)
+    internal void Quantise_AroundTheClip_EqualsScalarPath(RingWidth ring)
     {
         var random = new Random(3);
         var bits = new byte[4 * 16];
@@ -93,7 +93,7 @@ public sealed class BlockQuantiserTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Encode_NonFiniteAtAnyPosition_NamesTheFirst(RingWidth ring)
+    internal void Encode_NonFiniteAtAnyPosition_NamesTheFirst(RingWidth ring)
     {
         var encoding = new Encoding(ring, 3, 0.5, 1);
         for (var bad = 0; bad < 35; bad++)

@@ -16,7 +16,7 @@ public sealed class DitherTests
     [InlineData(RingWidth.Bits32, true, 0, 0.01)]
     [InlineData(RingWidth.Bits64, false, 0.9, 1)]
     [InlineData(RingWidth.Bits64, true, 0, 0.01)]
-    public void Write_TinyUpdatesOfThreeParties_CanBeTakenApartOnlyWithoutDither(RingWidth ring, bool dithers, double least, double most)
+    internal void Write_TinyUpdatesOfThreeParties_CanBeTakenApartOnlyWithoutDither(RingWidth ring, bool dithers, double least, double most)
     {
         var random = new Random(1);
         var encoding = new ExactEncoding(3, [0..Length]);
@@ -57,7 +57,7 @@ public sealed class DitherTests
     [Theory]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Write_OneTensorChanged_LeavesTheOtherAndZerosExact(RingWidth ring)
+    internal void Write_OneTensorChanged_LeavesTheOtherAndZerosExact(RingWidth ring)
     {
         var encoding = new ExactEncoding(3, [0..100, 100..200]);
         float[] before = [.. Enumerable.Range(0, 200).Select(i => i % 2 * 1.5f)];

@@ -12,7 +12,7 @@ public sealed class EncodingTests
     [InlineData(RingWidth.Bits32, 5, 29)]
     [InlineData(RingWidth.Bits16, 256, 8)]
     [InlineData(RingWidth.Bits64, 65_536, 48)]
-    public void ValueBits_AnyParties_AreWidthLessCeilingOfLog2(RingWidth ring, int parties, int bits)
+    internal void ValueBits_AnyParties_AreWidthLessCeilingOfLog2(RingWidth ring, int parties, int bits)
     {
         var encoding = new Encoding(ring, parties, 0.5, 1000);
         Assert.Equal(bits, encoding.ValueBits);
@@ -23,7 +23,7 @@ public sealed class EncodingTests
     [InlineData(RingWidth.Bits16, 256)]
     [InlineData(RingWidth.Bits32, 65_536)]
     [InlineData(RingWidth.Bits64, 65_536)]
-    public void MaxUnits_TimesMaxParties_StaysInsideTheSignedRange(RingWidth ring, int most)
+    internal void MaxUnits_TimesMaxParties_StaysInsideTheSignedRange(RingWidth ring, int most)
     {
         for (var parties = 1; parties <= most; parties++)
         {

@@ -15,7 +15,7 @@ public sealed class ExactEncodingTests
     [InlineData(10, RingWidth.Bits32, 1e-5)]
     [InlineData(100, RingWidth.Bits32, 1e-4)]
     [InlineData(100, RingWidth.Bits64, 1e-12)]
-    public void Apply_TensorsOfAnyScale_EqualsFloat64FedAvg(int parties, RingWidth ring, double bound)
+    internal void Apply_TensorsOfAnyScale_EqualsFloat64FedAvg(int parties, RingWidth ring, double bound)
     {
         var encoding = new ExactEncoding(parties, Tensors);
         var random = new Random(1);
@@ -45,7 +45,7 @@ public sealed class ExactEncodingTests
     [InlineData(RingWidth.Bits32, -1)]
     [InlineData(RingWidth.Bits64, 1)]
     [InlineData(RingWidth.Bits64, -1)]
-    public void Write_EveryPartyAtTheLimit_DoesNotWrapAround(RingWidth ring, float delta)
+    internal void Write_EveryPartyAtTheLimit_DoesNotWrapAround(RingWidth ring, float delta)
     {
         var encoding = new ExactEncoding(7, Tensors);
         int[] limits = [3, 3, 3, 3, 3];

@@ -47,7 +47,7 @@ public sealed class FixedPointTests
     [InlineData(RingWidth.Bits32, 1)]
     [InlineData(RingWidth.Bits64, 1)]
     [InlineData(RingWidth.Bits64, 1024)]
-    public void Encode_AtAndBeyondTheClip_ClampsToTheLargestUnits(RingWidth ring, int parties)
+    internal void Encode_AtAndBeyondTheClip_ClampsToTheLargestUnits(RingWidth ring, int parties)
     {
         var encoding = new Encoding(ring, parties, 0.7, 1);
         float[] delta = [0.7f, -0.7f, 0.75f, -0.75f, float.MaxValue, -float.MaxValue];
@@ -84,7 +84,7 @@ public sealed class FixedPointTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Encode_ClipThatScalesPastTheLargestUnits_IsClampedAfterRounding(RingWidth ring)
+    internal void Encode_ClipThatScalesPastTheLargestUnits_IsClampedAfterRounding(RingWidth ring)
     {
         var pastTheLargest = 0;
         for (var step = 1; step <= 200; step++)

@@ -11,7 +11,7 @@ public sealed class MaskTests
     [InlineData(RingWidth.Bits32, 1)]
     [InlineData(RingWidth.Bits32, 5000)]
     [InlineData(RingWidth.Bits64, 513)]
-    public void Subtract_AfterAdd_RestoresEveryByte(RingWidth ring, int length)
+    internal void Subtract_AfterAdd_RestoresEveryByte(RingWidth ring, int length)
     {
         var random = new Random(length);
         var vector = new RingVector(ring, length);
@@ -33,7 +33,7 @@ public sealed class MaskTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void ApplyInPlace_AnyLength_EqualsPiecesOfThePlatformsKeystream(RingWidth ring)
+    internal void ApplyInPlace_AnyLength_EqualsPiecesOfThePlatformsKeystream(RingWidth ring)
     {
         var random = new Random(4);
         var key = new byte[AesCtr.KeySize];

@@ -8,11 +8,11 @@ namespace DemoFl.Sharing.Tests;
 [Trait("Seeds", "Shifted")]
 public sealed class MaskedRoundTests
 {
-    public static TheoryData<RingWidth> Rings => [RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64];
+    public static TheoryData Rings => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void Total_EveryPartyCount_EqualsExactOracle(RingWidth ring)
+    internal void Total_EveryPartyCount_EqualsExactOracle(RingWidth ring)
     {
         for (var parties = 1; parties <= 40; parties++)
             TotalEqualsOracle(ring, parties, length: parties % 9, slots: 1 + (parties % 4), seed: 1000 + parties);
@@ -20,7 +20,7 @@ public sealed class MaskedRoundTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void Total_LengthsAroundThePieces_EqualsExactOracle(RingWidth ring)
+    internal void Total_LengthsAroundThePieces_EqualsExactOracle(RingWidth ring)
     {
         foreach (var length in new[] { 0, 1, 3, 511, 512, 513, 1023, 1024, 1025, 2047, 2049, 4097 })
             TotalEqualsOracle(ring, parties: 3, length, slots: 2, seed: length);
@@ -41,7 +41,7 @@ public sealed class MaskedRoundTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void Total_MostPartiesAllAtTheClip_DecodesWithoutOverflow(RingWidth ring)
+    internal void Total_MostPartiesAllAtTheClip_DecodesWithoutOverflow(RingWidth ring)
     {
         foreach (var parties in new[] { 1, 2, 3, 4, 5, 31, 32, 33, 255, 256 })
         {

@@ -7,7 +7,7 @@ public sealed class NarrowEncodingTests
     [Theory]
     [InlineData(RingWidth.Bits8, 127)]
     [InlineData(RingWidth.Bits16, 32_767)]
-    public void Sum_AllPartiesAtTheirMost_IsExact(RingWidth ring, int most)
+    internal void Sum_AllPartiesAtTheirMost_IsExact(RingWidth ring, int most)
     {
         foreach (var parties in new[] { 1, 2, 3, 10, 42, 100, most })
         {

@@ -19,7 +19,7 @@ public sealed class NonNegativeTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Keep_UnitsAroundZeroWeight_RaisesExactlyThoseThatPassIt(RingWidth ring)
+    internal void Keep_UnitsAroundZeroWeight_RaisesExactlyThoseThatPassIt(RingWidth ring)
     {
         const int Offset = 3;
         var random = new Random(1);

@@ -7,11 +7,11 @@ public sealed class RingVectorTests
 {
     private static readonly int[] Lengths = [0, 1, 2, 3, 7, 8, 15, 16, 17, 31, 33, 63, 64, 65, 127, 1000, 1025];
 
-    public static TheoryData<RingWidth> Rings => [RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64];
+    public static TheoryData Rings => new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void AddAndSubtract_AnyLength_EqualIntegersModuloTwoToTheK(RingWidth ring)
+    internal void AddAndSubtract_AnyLength_EqualIntegersModuloTwoToTheK(RingWidth ring)
     {
         foreach (var length in Lengths)
         {
@@ -46,7 +46,7 @@ public sealed class RingVectorTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void AddAt_PiecesInAnyOrder_EqualOneAdd(RingWidth ring)
+    internal void AddAt_PiecesInAnyOrder_EqualOneAdd(RingWidth ring)
     {
         const int Length = 301;
         var random = new Random(6);

@@ -5,13 +5,13 @@ namespace DemoFl.Sharing.Tests;
 /// <summary>DESIGN P4: the coordinator with any c of N_l leaders, c below N_l, learns the honest inputs' sum and no more.</summary>
 public sealed class ViewTests
 {
-    public static TheoryData<RingWidth> Rings => [RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64];
+    public static TheoryData Rings => new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
-    public static TheoryData<RingWidth> RingsOfUpdates => [RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64];
+    public static TheoryData RingsOfUpdates => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]
     [MemberData(nameof(RingsOfUpdates))]
-    public void View_TwoHonestInputsSwapped_IsByteIdentical(RingWidth ring)
+    internal void View_TwoHonestInputsSwapped_IsByteIdentical(RingWidth ring)
     {
         const int Parties = 5, Slots = 4, First = 1, Second = 3;
         var inputs = new Scenario(ring, Parties, 67, 23).Encode();
@@ -37,7 +37,7 @@ public sealed class ViewTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void View_AllLeadersButOne_DeterminesNothingButTheHonestSum(RingWidth ring)
+    internal void View_AllLeadersButOne_DeterminesNothingButTheHonestSum(RingWidth ring)
     {
         for (var slots = 1; slots <= 4; slots++)
         {
@@ -54,7 +54,7 @@ public sealed class ViewTests
 
     [Theory]
     [MemberData(nameof(Rings))]
-    public void View_AllLeaders_DeterminesEveryInput(RingWidth ring)
+    internal void View_AllLeaders_DeterminesEveryInput(RingWidth ring)
     {
         for (var slots = 1; slots <= 4; slots++)
         {

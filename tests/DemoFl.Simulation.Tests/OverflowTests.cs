@@ -8,7 +8,7 @@ public class OverflowTests
     [InlineData(Layout.Masked, true)]
     [InlineData(Layout.Rotating, false)]
     [InlineData(Layout.Rotating, true)]
-    public void Run_PartyOverflows_NextRoundCommitsAndTheOracleHolds(Layout layout, bool colludes)
+    internal void Run_PartyOverflows_NextRoundCommitsAndTheOracleHolds(Layout layout, bool colludes)
     {
         var calm = Scenarios.Calm(nodes: 8, leaders: 3, layout);
         var scenario = calm with

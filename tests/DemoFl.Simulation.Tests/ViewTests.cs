@@ -6,7 +6,7 @@ public class ViewTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public void Run_EveryLeaderCorrupt_DeterminesUpdates(Layout layout)
+    internal void Run_EveryLeaderCorrupt_DeterminesUpdates(Layout layout)
     {
         // Half of the nodes are in league with the server, which has their recommendations arrive first.
         long workedOut = Enumerable.Range(0, 10).Sum(seed =>
@@ -19,7 +19,7 @@ public class ViewTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public void Run_AllLeadersButOneCorrupt_DeterminesNothingButTheSum(Layout layout)
+    internal void Run_AllLeadersButOneCorrupt_DeterminesNothingButTheSum(Layout layout)
     {
         for (ulong seed = 0; seed < 10; seed++)
         {

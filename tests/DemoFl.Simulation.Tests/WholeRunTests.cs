@@ -25,7 +25,7 @@ public class WholeRunTests
     [Theory]
     [InlineData(PartyLossPolicy.Wait)]
     [InlineData(PartyLossPolicy.Continue)]
-    public void Run_Newcomer_IsIsolatedInSilenceOnlyWithoutThePolicy(PartyLossPolicy policy)
+    internal void Run_Newcomer_IsIsolatedInSilenceOnlyWithoutThePolicy(PartyLossPolicy policy)
     {
         var calm = Scenarios.Calm(nodes: 4);
         var rules = calm.Rules with { MinimumNodes = 3, Rounds = 12 };
@@ -99,7 +99,7 @@ public class WholeRunTests
     [Theory]
     [InlineData(PartyLossPolicy.Wait, 1.0)]
     [InlineData(PartyLossPolicy.Continue, 0.5)]
-    public void Turn_ResumedWithFewerParties_NeitherFixesNorSamplesThemIndividually(PartyLossPolicy policy, double fraction)
+    internal void Turn_ResumedWithFewerParties_NeitherFixesNorSamplesThemIndividually(PartyLossPolicy policy, double fraction)
     {
         var calm = Scenarios.Calm(nodes: 6);
         var rules = calm.Rules with

@@ -105,7 +105,7 @@ public sealed class AdaptiveBinsTests : FolderTests
     [Theory]
     [InlineData(FieldType.Number)]
     [InlineData(FieldType.Category)]
-    public async Task Split_WhereOnlyPresenceMatters_IsMissingAgainstPresent(FieldType type)
+    internal async Task Split_WhereOnlyPresenceMatters_IsMissingAgainstPresent(FieldType type)
     {
         var task = TaskOf(new SchemaField("x", type) { Levels = type == FieldType.Category ? ["0", "1", "2"] : [] });
         string[] lines = Lines(900, u => u < 0.5 ? double.NaN : Math.Floor((u - 0.5) * 6), u => u < 0.5 ? 1 : 0);

@@ -26,12 +26,12 @@ public sealed class JointTreesTests : FolderTests
         Assert.Equal(12, model.Trees.Length);
     }
 
-    public static TheoryData<TableTask> Others => [Patients.Stage, Patients.WithBounds(Patients.Days)];
+    public static TheoryData Others => new TheoryData<TableTask>(Patients.Stage, Patients.WithBounds(Patients.Days));
 
     /// <summary>Multiclass and regression: the error matches that with revealed histograms, within 2 % of the baseline error.</summary>
     [Theory]
     [MemberData(nameof(Others))]
-    public async Task Run_OfClassesOrANumber_ErrsAsLittleAsWithOpenSums(TableTask task)
+    internal async Task Run_OfClassesOrANumber_ErrsAsLittleAsWithOpenSums(TableTask task)
     {
         var (model, open, test) = await GrowBothAsync(
             task,

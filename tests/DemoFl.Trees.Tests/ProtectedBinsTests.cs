@@ -70,7 +70,7 @@ public sealed class ProtectedBinsTests : FolderTests
     [Theory]
     [InlineData(FieldType.Number)]
     [InlineData(FieldType.Category)]
-    public async Task Coopetitive_WhereOnlyPresenceMatters_SplitsByIt(FieldType type)
+    internal async Task Coopetitive_WhereOnlyPresenceMatters_SplitsByIt(FieldType type)
     {
         var task = TaskOf(new SchemaField("x", type) { Levels = type == FieldType.Category ? ["0", "1", "2"] : [] });
         var (trees, _) = await JointAsync(task, Lines(300, u => u < 0.5 ? double.NaN : Math.Floor((u - 0.5) * 6), u => u < 0.5 ? 1 : 0));

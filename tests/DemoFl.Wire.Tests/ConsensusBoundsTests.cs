@@ -5,7 +5,7 @@ public class ConsensusBoundsTests
 {
     private static readonly ByteString Short = ByteString.CopyFrom(new byte[31]);
 
-    public static TheoryData<string, V1.ConsensusFrame> Frames
+    public static TheoryData Frames
     {
         get
         {
@@ -63,6 +63,6 @@ public class ConsensusBoundsTests
 
     [Theory]
     [MemberData(nameof(Frames))]
-    public void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.ConsensusFrame frame) =>
+    internal void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.ConsensusFrame frame) =>
         Assert.Contains(field, Assert.Throws<WireFormatException>(() => ConsensusMessages.FromWire(frame)).Message, StringComparison.Ordinal);
 }

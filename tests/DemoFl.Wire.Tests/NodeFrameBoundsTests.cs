@@ -7,7 +7,7 @@ public class NodeFrameBoundsTests
     private static readonly ByteString Large = ByteString.CopyFrom(new byte[WireLimits.MaxCredentialBytes + 1]);
     private static readonly string LongText = new('x', WireLimits.MaxText + 1);
 
-    public static TheoryData<string, V1.NodeFrame> Frames
+    public static TheoryData Frames
     {
         get
         {
@@ -59,7 +59,7 @@ public class NodeFrameBoundsTests
 
     [Theory]
     [MemberData(nameof(Frames))]
-    public void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.NodeFrame frame) =>
+    internal void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.NodeFrame frame) =>
         Assert.Contains(field, Assert.Throws<WireFormatException>(() => NodeFrames.FromWire(frame)).Message, StringComparison.Ordinal);
 
     [Fact]
@@ -89,7 +89,7 @@ public class NodeFrameBoundsTests
     public void FromContent_NothingInside_IsRefused() =>
         Assert.Throws<WireFormatException>(() => PeerContents.FromContent(new V1.PeerContent(), Samples.Sealed(SealedKind.Confirm)));
 
-    public static TheoryData<string, SealedKind, V1.PeerContent> Contents => new()
+    public static TheoryData Contents => new TheoryData<string, SealedKind, V1.PeerContent>
     {
         { "announcement.nonce", SealedKind.Announcement, new V1.PeerContent { Announcement = new V1.Announcement { Nonce = Short } } },
         { "affirmation.leaders", SealedKind.Affirmation, new V1.PeerContent { Affirmation = new V1.Affirmation { Leaders = Short } } },
@@ -100,7 +100,7 @@ public class NodeFrameBoundsTests
 
     [Theory]
     [MemberData(nameof(Contents))]
-    public void FromContent_FieldOutOfBounds_IsRefusedByName(string field, SealedKind kind, V1.PeerContent content) => Assert.Contains(
+    internal void FromContent_FieldOutOfBounds_IsRefusedByName(string field, SealedKind kind, V1.PeerContent content) => Assert.Contains(
         field, Assert.Throws<WireFormatException>(() => PeerContents.FromContent(content, Samples.Sealed(kind))).Message, StringComparison.Ordinal);
 
     [Theory]

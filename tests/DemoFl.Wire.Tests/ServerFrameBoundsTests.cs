@@ -7,7 +7,7 @@ public class ServerFrameBoundsTests
     private static readonly ByteString Large = ByteString.CopyFrom(new byte[WireLimits.MaxCredentialBytes + 1]);
     private static readonly string LongText = new('x', WireLimits.MaxText + 1);
 
-    public static TheoryData<string, V1.ServerFrame> Frames
+    public static TheoryData Frames
     {
         get
         {
@@ -72,7 +72,7 @@ public class ServerFrameBoundsTests
         }
     }
 
-    public static TheoryData<string, V1.ServerFrame> Specs
+    public static TheoryData Specs
     {
         get
         {
@@ -131,7 +131,7 @@ public class ServerFrameBoundsTests
     [Theory]
     [MemberData(nameof(Frames))]
     [MemberData(nameof(Specs))]
-    public void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.ServerFrame frame) => Assert.Contains(
+    internal void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.ServerFrame frame) => Assert.Contains(
         field, Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, (_, _, _) => true)).Message, StringComparison.Ordinal);
 
     [Fact]

@@ -3,7 +3,7 @@ namespace DemoFl.Wire.Tests;
 /// <summary>The messages of which the coordinator signs something are refused when anything in them or in the signature was changed.</summary>
 public class SignatureTests
 {
-    public static TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame, ByteString>, string> Signed => new()
+    public static TheoryData Signed => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame, ByteString>, string>
     {
         { "leader set", Samples.Frame<ServerMessage.LeadersAnnounced>, (f, s) => f.LeadersAnnounced.Leaders.Signature = s, LeaderSet.Domain },
         { "leader set", Samples.Frame<ServerMessage.SlotOffered>, (f, s) => f.SlotOffered.Leaders.Signature = s, LeaderSet.Domain },
@@ -15,7 +15,7 @@ public class SignatureTests
 
     [Theory]
     [MemberData(nameof(Signed))]
-    public void FromWire_AnotherSignature_IsRefusedByName(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
+    internal void FromWire_AnotherSignature_IsRefusedByName(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
     {
         foreach (byte[] signature in (byte[][])[[], [1, 2, 3], Samples.Sign(domain, [])])
         {
@@ -27,7 +27,7 @@ public class SignatureTests
 
     [Theory]
     [MemberData(nameof(Signed))]
-    public void FromWire_SignatureAskedFor_IsOverTheKindsOwnDomain(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
+    internal void FromWire_SignatureAskedFor_IsOverTheKindsOwnDomain(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
     {
         var frame = make();
         sign(frame, ByteString.CopyFrom(1));
@@ -36,7 +36,7 @@ public class SignatureTests
         Assert.True(asked == domain, $"the {name} is verified under {asked}");
     }
 
-    public static TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame>> Altered => new()
+    public static TheoryData Altered => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame>>
     {
         { "term", Samples.Frame<ServerMessage.LeadersAnnounced>, f => f.LeadersAnnounced.Leaders.Term++ },
         { "holder", Samples.Frame<ServerMessage.LeadersAnnounced>, f => f.LeadersAnnounced.Leaders.Seats[0].Holder = Field.Of(Samples.Node(9)) },
@@ -59,7 +59,7 @@ public class SignatureTests
 
     [Theory]
     [MemberData(nameof(Altered))]
-    public void FromWire_SignedFieldAltered_IsRefused(string field, Func<V1.ServerFrame> make, Action<V1.ServerFrame> alter)
+    internal void FromWire_SignedFieldAltered_IsRefused(string field, Func<V1.ServerFrame> make, Action<V1.ServerFrame> alter)
     {
         var frame = make();
         alter(frame);

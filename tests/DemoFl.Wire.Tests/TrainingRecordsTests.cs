@@ -6,7 +6,7 @@ public class TrainingRecordsTests
     [Theory]
     [InlineData(0ul, RoundPurpose.Calibration)]
     [InlineData(7ul, RoundPurpose.Evaluation)]
-    public void Spec_WithoutAnUpdate_RoundTrips(ulong round, RoundPurpose purpose) =>
+    internal void Spec_WithoutAnUpdate_RoundTrips(ulong round, RoundPurpose purpose) =>
         AssertRoundTrips(
             Samples.Spec with
             {

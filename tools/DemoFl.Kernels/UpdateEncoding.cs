@@ -16,11 +16,11 @@ public class UpdateEncoding : VectorBenchmark
 
     /// <summary>As a party does, with a keystream of fresh rounding bits.</summary>
     [Benchmark]
-    public EncodeResult Encode() => _update.Encode(_rounding);
+    internal EncodeResult Encode() => _update.Encode(_rounding);
 
     /// <summary>The arithmetic alone.</summary>
     [Benchmark]
-    public EncodeResult Quantise() => _update.Encode(_zeros);
+    internal EncodeResult Quantise() => _update.Encode(_zeros);
 
     private sealed class ZeroRounding : IRoundingSource
     {

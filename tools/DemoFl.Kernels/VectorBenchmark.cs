@@ -12,5 +12,5 @@ public abstract class VectorBenchmark
 
     /// <summary>k.</summary>
     [Params(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64)]
-    public RingWidth Ring { get; set; }
+    internal RingWidth Ring { get; set; }
 }

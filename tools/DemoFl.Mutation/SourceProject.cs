@@ -39,7 +39,8 @@ internal sealed class SourceProject
         var project = XDocument.Load(Path.Combine(root, folder, $"{Name}.csproj"));
         var shared = XDocument.Load(Path.Combine(root, "src", "Directory.Build.props")).Descendants("Using");
         var usings = ImplicitUsings.Concat(shared.Concat(project.Descendants("Using")).Select(u => u.Attribute("Include")!.Value));
-        var friends = project.Descendants("InternalsVisibleTo").SelectMany(f => f.Attribute("Include")!.Value.Split(';'))
+        var friends = XDocument.Load(Path.Combine(root, "src", "Friends.props")).Descendants("InternalsVisibleTo")
+            .SelectMany(f => f.Attribute("Include")!.Value.Split(';'))
             .Select(name => $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{name}\")]\n");
         var global = CSharpSyntaxTree.ParseText(string.Concat(usings.Select(u => $"global using {u};\n").Concat(friends)), Language);
         bool program = project.Descendants("OutputType").Any(o => o.Value == "Exe");

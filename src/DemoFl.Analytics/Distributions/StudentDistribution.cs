@@ -5,8 +5,7 @@ namespace DemoFl.Learning;
 /// the tails.
 /// </summary>
 /// <param name="Freedom">Degrees of freedom, above 0.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct StudentDistribution(double Freedom)
+internal readonly record struct StudentDistribution(double Freedom)
 {
     /// <summary>Above these degrees of freedom, the normal approximation is more accurate and avoids a long continued fraction.</summary>
     private const double Large = 1e5;

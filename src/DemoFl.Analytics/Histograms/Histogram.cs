@@ -11,8 +11,7 @@ namespace DemoFl.Learning;
 /// Exact histogram of one numeric column over all parties' datasets. Without a given range, a first round counts in power-of-two bins to
 /// choose the bin edges of the second.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Histogram : IRoundSubject
+internal sealed class Histogram : IRoundSubject
 {
     /// <summary>The maximum number of bins.</summary>
     public const int MaxBins = 500;

@@ -5,8 +5,7 @@ namespace DemoFl.Learning;
 
 /// <summary>Party side of a <see cref="Histogram"/>: computes the local counts.</summary>
 /// <param name="column">Reads a column of the party's dataset by name, with NaN for missing values.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class HistogramParty(Func<string, IReadOnlyList<double>> column) : IPartySubject
+internal sealed class HistogramParty(Func<string, IReadOnlyList<double>> column) : IPartySubject
 {
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>

@@ -19,8 +19,7 @@ namespace DemoFl.Learning;
 /// <param name="Dispersion">The dispersion parameter; estimated for gaussian, otherwise 1.</param>
 /// <param name="Aic">The AIC, without counting the gaussian dispersion as a parameter; minus infinity for a perfect fit.</param>
 /// <param name="Rounds">The number of Newton iterations.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Regression(
+internal sealed record Regression(
     RegressionFamily Family,
     string Target,
     long Rows,
@@ -151,8 +150,7 @@ public sealed record Regression(
 /// <param name="Probability">The two-sided p-value.</param>
 /// <param name="Low">The lower bound of the 95 % confidence interval.</param>
 /// <param name="High">The upper bound of the 95 % confidence interval.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Coefficient(string Name, double Value, double Error, double Statistic, double Probability, double Low, double High)
+internal sealed record Coefficient(string Name, double Value, double Error, double Statistic, double Probability, double Low, double High)
 {
     /// <summary>An estimate with its Wald test and interval.</summary>
     internal static Coefficient Of(string name, double value, double error, StudentDistribution distribution)
@@ -166,5 +164,4 @@ public sealed record Coefficient(string Name, double Value, double Error, double
 /// <param name="Name">The column.</param>
 /// <param name="Reference">The reference category, which has no coefficient.</param>
 /// <param name="Others">Categories merged into one coefficient because some of them are rare.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RegressionFactor(string Name, string Reference, ImmutableArray<string> Others);
+internal sealed record RegressionFactor(string Name, string Reference, ImmutableArray<string> Others);

@@ -1,8 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>The distribution family of a generalised linear model, each with its canonical link.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RegressionFamily
+internal enum RegressionFamily
 {
     /// <summary>A continuous target with the identity link (linear regression).</summary>
     Gaussian,

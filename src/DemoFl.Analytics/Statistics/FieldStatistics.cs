@@ -8,16 +8,14 @@ namespace DemoFl.Learning;
 /// <summary>An exact or noisy row count.</summary>
 /// <param name="Rows">The count.</param>
 /// <param name="IsExact">False for a noisy count, used when the cell may be too small or only noisy counts were requested.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RowCount(long Rows, bool IsExact)
+internal readonly record struct RowCount(long Rows, bool IsExact)
 {
     /// <summary>Formats the count, with a leading tilde if it is noisy.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(IsExact ? "" : "~")}{Rows:N0}");
 }
 
 /// <summary>A category or histogram bin with its row count.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CountedCell(string Label, RowCount Rows)
+internal sealed record CountedCell(string Label, RowCount Rows)
 {
     /// <summary>The inclusive lower edge; minus infinity for the first bin, NaN for a category.</summary>
     public double From { get; init; } = double.NaN;
@@ -31,8 +29,7 @@ public sealed record CountedCell(string Label, RowCount Rows)
 /// <param name="Values">The count of non-missing values.</param>
 /// <param name="Missing">The count of missing values.</param>
 /// <param name="Cells">The category counts or the histogram.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCount Missing, ImmutableArray<CountedCell> Cells)
+internal sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCount Missing, ImmutableArray<CountedCell> Cells)
 {
     /// <summary>The mean; null if not revealed.</summary>
     public double? Mean { get; init; }
@@ -108,16 +105,14 @@ public sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCoun
 /// <param name="Down">The row variable.</param>
 /// <param name="Across">The column variable.</param>
 /// <param name="Cells">The counts by row. The last row and column count missing values.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CrossTable(SchemaField Down, SchemaField Across, ImmutableArray<ImmutableArray<RowCount>> Cells);
+internal sealed record CrossTable(SchemaField Down, SchemaField Across, ImmutableArray<ImmutableArray<RowCount>> Cells);
 
 /// <summary>Pearson's correlations, over rows that have all of these columns.</summary>
 /// <param name="Fields">The columns.</param>
 /// <param name="Rows">The number of rows used.</param>
 /// <param name="LeftOut">An upper bound on the rows excluded at random to prevent differencing attacks.</param>
 /// <param name="Values">The correlation matrix by rows; NaN for a constant column.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Correlations(
+internal sealed record Correlations(
     ImmutableArray<SchemaField> Fields,
     long Rows,
     int LeftOut,

@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 /// <summary>The source of a party's dataset. Immutable.</summary>
 /// <param name="Path">The data file. The owner's disclosure log is stored next to it.</param>
 /// <param name="Open">Opens it for these fields of a schema.</param>
-public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyList<int>, SchemaRows> Open)
+internal sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyList<int>, SchemaRows> Open)
 {
     /// <summary>The number of in-process parties that share the file's rows round-robin.</summary>
     public int Parts { get; init; } = 1;

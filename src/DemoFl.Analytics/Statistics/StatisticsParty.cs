@@ -12,8 +12,7 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="source">The party's dataset.</param>
 /// <param name="least">The minimum number of rows, over all parties, behind any exact value.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
+internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
 {
     private Snapshot? _read;
 

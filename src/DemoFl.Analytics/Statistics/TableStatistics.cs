@@ -10,8 +10,7 @@ namespace DemoFl.Learning;
 /// <param name="Fields">Per-column statistics in schema order.</param>
 /// <param name="Crossed">The contingency tables.</param>
 /// <param name="Correlations">The correlations; null if none were revealed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TableStatistics(
+internal sealed record TableStatistics(
     RowCount Rows,
     double Noise,
     ImmutableArray<FieldStatistics> Fields,

@@ -10,8 +10,7 @@ namespace DemoFl.Learning;
 /// Pooled descriptive statistics: counts, means, standard deviations, quantiles, category frequencies, contingency tables and correlations.
 /// Noisy counts come first, and exact values are aggregated only for cells with enough rows, so not even the server sees a smaller cell.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TableStatisticsRun : IRoundSubject
+internal sealed class TableStatisticsRun : IRoundSubject
 {
     /// <summary>The task's name, by which owners allow it.</summary>
     public const string Subject = "statistics";

@@ -7,8 +7,7 @@ namespace DemoFl.Relay.Backups;
 /// <param name="CommittedRounds">How many rounds were committed.</param>
 /// <param name="Model">H(W) of the newest of them, or of the start.</param>
 /// <param name="Files">Each file with its length in bytes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BackupFacts(
+internal sealed record BackupFacts(
     RunId Run, Term Term, Round Round, int CommittedRounds, Hash256 Model, IReadOnlyList<(string Name, long Bytes)> Files)
 {
     /// <summary>The files of a restored backup that were damaged before it was made.</summary>

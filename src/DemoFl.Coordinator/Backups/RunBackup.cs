@@ -10,8 +10,7 @@ namespace DemoFl.Relay.Backups;
 /// from the committed rounds under an id of its own (DESIGN section 7): its nodes may have seen later terms and rounds of the old one.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RunBackup
+internal static class RunBackup
 {
     /// <summary>A server commits a few rounds in the time that it takes to read one; it will not do so each time.</summary>
     private const int Attempts = 20;

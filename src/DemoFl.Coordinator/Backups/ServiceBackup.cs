@@ -13,8 +13,7 @@ namespace DemoFl.Relay.Backups;
 /// the newest job if that was deleted, and <c>jobs/0004.sites</c> a deleted job's sites. The audit log and the signed rosters come last.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServiceBackup
+internal static class ServiceBackup
 {
     internal const string Jobs = "jobs";
     private const string Record = "job.json";
@@ -314,8 +313,7 @@ public static class ServiceBackup
 /// <summary>A job in the backup of a service.</summary>
 /// <param name="Name">The job number, as in its folder name.</param>
 /// <param name="Run">The run's progress; null if the job has not started, or the server has only its results.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record JobBackup(string Name, BackupFacts? Run)
+internal sealed record JobBackup(string Name, BackupFacts? Run)
 {
     /// <inheritdoc cref="BackupFacts.Damaged"/>
     internal IReadOnlyList<string> Damaged { get; init; } = [];

@@ -3,8 +3,7 @@ using System.Text.Json.Nodes;
 namespace DemoFl.Coordinator.Events;
 
 /// <summary>Coordinator events as JSON, printed by <c>--json</c> and stored by the job service.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EventJson
+internal static class EventJson
 {
     /// <summary>The event's kind and fields; null if it has no JSON form.</summary>
     public static (string Kind, JsonObject Line)? Of(CoordinatorEvent happened) =>

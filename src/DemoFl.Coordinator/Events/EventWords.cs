@@ -5,8 +5,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Coordinator.Events;
 
 /// <summary>Human-readable text for a run's events, live or stored. Shared by the terminal, logs and web pages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class EventWords
+internal static class EventWords
 {
     /// <summary>Formats an event; empty if it is only machine-readable.</summary>
     /// <param name="happened">The event.</param>

@@ -3,8 +3,7 @@ using System.Text.Json.Serialization;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>A <see cref="Clipping"/> in reports and event lines.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClippingRow(
+internal sealed record ClippingRow(
     [property: JsonPropertyName("values")] ulong Values,
     [property: JsonPropertyName("clip")] double Clip,
     [property: JsonPropertyName("tensors")] IReadOnlyDictionary<string, ulong> Tensors,

@@ -10,8 +10,7 @@ namespace DemoFl.Coordinator.Reports;
 /// <param name="Loss">The mean loss; null if none was measured.</param>
 /// <param name="Accuracy">The accuracy; null if none was measured.</param>
 /// <param name="Metrics">The named metrics that were measured; null for none.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record EvaluationRow(
+internal sealed record EvaluationRow(
     [property: JsonPropertyName("round")] ulong Round,
     [property: JsonPropertyName("trainingRounds")] int TrainingRounds,
     [property: JsonPropertyName("parties")] int Parties,

@@ -3,8 +3,7 @@ using DemoFl.Relay;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>Formats a model's metrics, leaving out those that were not measured.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MetricText
+internal static class MetricText
 {
     /// <summary>The values of the named metrics that were measured; null for none.</summary>
     public static IReadOnlyDictionary<string, double>? Measured(ValueList<MetricSum> metrics)

@@ -3,8 +3,7 @@ using System.Text.Json.Serialization;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>One reorganisation of a round as it appears in a report. What never came about is null.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReorganisationRow
+internal sealed record ReorganisationRow
 {
     [JsonPropertyName("round")]
     public ulong Round { get; init; }

@@ -4,8 +4,7 @@ using DemoFl.Coordinator.Events;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>Puts a run's reorganisations together from the server's events. Not thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Reorganisations
+internal sealed class Reorganisations
 {
     private readonly List<ReorganisationRow> _rows = [];
     private readonly Dictionary<int, (string Node, string Reason)> _lost = [];

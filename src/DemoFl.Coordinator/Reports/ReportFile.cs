@@ -11,8 +11,7 @@ namespace DemoFl.Coordinator.Reports;
 /// <param name="folder">The run folder.</param>
 /// <param name="job">The job's settings by key.</param>
 /// <param name="clock">Times the writes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string> job, TimeProvider clock) : IRunObserver
+internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, string> job, TimeProvider clock) : IRunObserver
 {
     /// <summary>Keeps an addition within the size of a consensus log entry.</summary>
     private const int DroppedPerNews = 4;

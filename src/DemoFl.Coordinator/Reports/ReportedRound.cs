@@ -5,8 +5,7 @@ using DemoFl.Relay;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>One committed round as it appears in reports and event lines.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ReportedRound
+internal sealed record ReportedRound
 {
     [JsonPropertyName("round")]
     public ulong Round { get; init; }
@@ -119,9 +118,7 @@ public sealed record ReportedRound
 }
 
 /// <summary>Bars that a round has to show.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PlotRow([property: JsonPropertyName("title")] string Title, [property: JsonPropertyName("bars")] IReadOnlyList<BarRow> Bars);
+internal sealed record PlotRow([property: JsonPropertyName("title")] string Title, [property: JsonPropertyName("bars")] IReadOnlyList<BarRow> Bars);
 
 /// <summary>One bar.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BarRow([property: JsonPropertyName("label")] string Label, [property: JsonPropertyName("value")] double Value);
+internal sealed record BarRow([property: JsonPropertyName("label")] string Label, [property: JsonPropertyName("value")] double Value);

@@ -7,8 +7,7 @@ using DemoFl.Storage;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>A run's results by round, stored as <c>report.json</c> in the run folder. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunReport
+internal sealed record RunReport
 {
     public const string FileName = "report.json";
 

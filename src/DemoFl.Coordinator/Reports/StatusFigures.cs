@@ -4,8 +4,7 @@ using DemoFl.V1;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>The progress and metrics in a federation's status, for terminals and pages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StatusFigures
+internal static class StatusFigures
 {
     /// <summary>The phase of a service that has no unfinished job.</summary>
     internal const string IdlePhase = "Idle";

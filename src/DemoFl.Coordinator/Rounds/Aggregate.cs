@@ -4,8 +4,7 @@ using DemoFl.Learning;
 namespace DemoFl.Coordinator.Rounds;
 
 /// <summary>A round's accumulated uploads: one sum in the ring, or the individual answers if they are float32.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class Aggregate
+internal abstract class Aggregate
 {
     /// <summary>Aggregates the uploads of the parties in B. In rotating mode there are none at this point.</summary>
     public static Aggregate OfUploads(RoundOrder order, IReadOnlyList<ReceivedVector> uploads) =>

@@ -7,8 +7,7 @@ namespace DemoFl.Coordinator.Rounds;
 /// <summary>
 /// The ring sum and aggregated counters in masked or rotating mode. Both stay masked until the last leader's sum is added.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RingAggregate : Aggregate
+internal sealed class RingAggregate : Aggregate
 {
     public RingAggregate(RoundOrder spec)
     {

@@ -13,8 +13,7 @@ namespace DemoFl.Coordinator.Rounds;
 /// The long work of a round, off the loop: adding vectors up, making closing and commit durable, evaluating. One piece at a time, in the
 /// order asked. Its results come back as inputs; an I/O error ends the process, because what could not be made durable must not be told.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RoundWork(
+internal sealed class RoundWork(
     Job job, IDurableRun durable, VectorIntake vectors, TrafficMeter traffic, RunProgress progress, IRunObserver observer, ILogger<RoundWork> logger)
 {
     private readonly Lock _gate = new();

@@ -7,8 +7,7 @@ namespace DemoFl.Coordinator.Sessions;
 /// answered. Thread-safe.
 /// </summary>
 /// <param name="lastSent">The highest beat of the session's earlier calls: what answers one of those is late, and no forgery.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Heart(ulong lastSent = 0)
+internal sealed class Heart(ulong lastSent = 0)
 {
     /// <summary>Beats that may wait; when more come, the oldest goes, which nobody waits for any more.</summary>
     public const int MaxQueuedBeats = 4;

@@ -1,8 +1,7 @@
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>How many calls of one caller are open. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OpenCalls
+internal sealed class OpenCalls
 {
     private int _count;
 

@@ -4,8 +4,7 @@ using DemoFl.Identity;
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>Refuses the nodes that an operator has removed, for as long as the server runs, and leaves all others to another policy. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemovedNodes(ITrustPolicy others) : ITrustPolicy
+internal sealed class RemovedNodes(ITrustPolicy others) : ITrustPolicy
 {
     private const string Reason = "an operator has removed it until the server restarts";
 

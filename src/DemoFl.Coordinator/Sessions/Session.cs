@@ -6,8 +6,7 @@ using DemoFl.Wire;
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>One node's presence: who it proved to be, and the frames that wait for its control stream.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Session
+internal sealed class Session
 {
     /// <summary>Frames a slow control stream may fall behind before the node is disconnected.</summary>
     public const int MaxQueuedFrames = 1024;

@@ -3,8 +3,7 @@ using System.Collections.Concurrent;
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>Who is connected. A node that joins again replaces its earlier session. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SessionTable
+internal sealed class SessionTable
 {
     /// <summary>The metadata entry that carries a session's token.</summary>
     public const string TokenHeader = "demofl-session";

@@ -7,8 +7,7 @@ namespace DemoFl.Coordinator.Storage;
 /// The best committed model of a run, in <c>best.safetensors</c>, whose metadata say of which round and how good it is: by
 /// <see cref="Judgement.IsBetterThan"/>. One call at a time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BestModel
+internal sealed class BestModel
 {
     private readonly string _path;
     private readonly RunId _run;

@@ -10,8 +10,7 @@ namespace DemoFl.Coordinator.Storage;
 /// changes unnoticed. In version 1, that is SHA-256 (hex) of the same file without its digest. In version 2, it is SHA-256 of the header's
 /// JSON without the digest, followed by the SHA-256 of the values, which a round has already computed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CheckpointFile
+internal static class CheckpointFile
 {
     /// <summary>The version that <see cref="Write"/> writes.</summary>
     public const int SchemaVersion = 1;

@@ -4,8 +4,7 @@ using DemoFl.Storage;
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>The files <c>round-N</c> of one folder, which need not be there yet.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CheckpointSeries(string folder, string extension = CheckpointSeries.Tensors)
+internal sealed class CheckpointSeries(string folder, string extension = CheckpointSeries.Tensors)
 {
     /// <summary>Ends the names of models.</summary>
     public const string Tensors = ".safetensors";

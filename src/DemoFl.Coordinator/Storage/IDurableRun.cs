@@ -9,8 +9,7 @@ namespace DemoFl.Coordinator.Storage;
 /// follow that depends on it. One call at a time for each round's work, another for the machine's entries.
 /// </summary>
 /// <exception cref="OperationCanceledException">This process coordinates no more.</exception>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDurableRun
+internal interface IDurableRun
 {
     RunId Run { get; }
 

@@ -8,8 +8,7 @@ namespace DemoFl.Coordinator.Storage;
 /// off when the journal is opened; damage is refused, and so is a journal that ends before its <see cref="JournalMark"/>: only a record whose append
 /// had not returned is ever cut off. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Journal : IDisposable
+internal sealed class Journal : IDisposable
 {
     public const int SchemaVersion = 1;
 

@@ -3,8 +3,7 @@ using DemoFl.V1;
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>Fewer records from which the same state follows.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JournalSnapshot
+internal static class JournalSnapshot
 {
     /// <summary>The creation, one record for everything up to the last commit, and all behind it as they are: a round that is open stays open.</summary>
     public static IReadOnlyList<JournalRecord> Compacted(IReadOnlyList<JournalRecord> records, string path)

@@ -6,8 +6,7 @@ using DemoFl.Wire;
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>A server's run: everything is kept in its folder.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
+internal sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
 {
     public RunId Run => folder.Run;
 

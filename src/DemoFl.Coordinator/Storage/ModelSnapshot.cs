@@ -9,8 +9,7 @@ namespace DemoFl.Coordinator.Storage;
 /// A round's input state, usually a float32 model: its bytes, their hash and its wire frames, which are built once and shared by all
 /// downloads. Immutable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelSnapshot
+internal sealed class ModelSnapshot
 {
     private readonly Hash256? _earlier;
     private readonly IReadOnlyList<VectorFrame> _rest = [];

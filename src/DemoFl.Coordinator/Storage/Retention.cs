@@ -1,8 +1,7 @@
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>What a run folder keeps of what it no longer needs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Retention
+internal sealed record Retention
 {
     /// <summary>Checkpoints kept besides the newest where nothing else is said.</summary>
     public const int DefaultOlderCheckpoints = 2;

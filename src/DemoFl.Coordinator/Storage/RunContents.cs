@@ -9,8 +9,7 @@ namespace DemoFl.Coordinator.Storage;
 /// The large files of a run folder, named by round: checkpoints, server optimiser states and the sum of a closing round. The journal
 /// determines which are committed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RunContents
+internal sealed class RunContents
 {
     private readonly string _path;
     private readonly Job _job;

@@ -1,8 +1,7 @@
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>Names of the files in a run folder.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RunFiles
+internal static class RunFiles
 {
     public const string Journal = "journal";
     public const string Best = "best.safetensors";

@@ -12,8 +12,7 @@ namespace DemoFl.Coordinator.Storage;
 /// <c>moments/round-N.safetensors</c>, the best model in <c>best.safetensors</c>, while a round closes <c>closing/round-N.sum</c>, and while one
 /// is open <c>spill/round-N.bin</c>; beside them <c>audit.jsonl</c>. Opening it gives the state to go on from.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RunFolder : IDisposable
+internal sealed class RunFolder : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly string _path;

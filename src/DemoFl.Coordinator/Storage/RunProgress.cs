@@ -7,8 +7,7 @@ using DemoFl.Wire;
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>Where a run stands: what its journal says, and the model that goes with it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunProgress(
+internal sealed record RunProgress(
     RunId Run, Term LastTerm, Round LastRound, int CommittedRounds, Hash256 ModelHash, ClipState Clip, string? Checkpoint, ModelSnapshot? Model)
 {
     /// <summary>The newest committed round, or null.</summary>

@@ -1,8 +1,7 @@
 namespace DemoFl.Coordinator.Vectors;
 
 /// <summary>The bytes of one vector, written once from front to back and read when complete. One writer, then one reader.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IVectorBuffer
+internal interface IVectorBuffer
 {
     /// <summary>How long the vector is when complete, in bytes.</summary>
     int Length { get; }

@@ -8,8 +8,7 @@ namespace DemoFl.Coordinator.Vectors;
 /// A vector that arrives in pieces. One stream at a time writes; a broken one is taken up at <see cref="Received"/>. The header is the
 /// same every time, or the upload is refused.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 nonceHash) : IOpenAnswer
+internal sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 nonceHash) : IOpenAnswer
 {
     private int _busy;
 

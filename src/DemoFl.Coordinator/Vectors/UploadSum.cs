@@ -5,8 +5,7 @@ using DemoFl.Sharing;
 namespace DemoFl.Coordinator.Vectors;
 
 /// <summary>What masked vectors add up to, each added when it has come, so that little is left to do when the round closes. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UploadSum
+internal sealed class UploadSum
 {
     private readonly Lazy<RingAggregate> _added;
     private readonly Func<Action, Task> _run;

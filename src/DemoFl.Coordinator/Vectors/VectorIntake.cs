@@ -7,8 +7,7 @@ namespace DemoFl.Coordinator.Vectors;
 /// The vectors of the open round: what parties upload and, once asked for, what leaders release. Nothing is accepted that the
 /// coordinator's machine did not open. What the memory budget does not hold lies in a spill file, one a round. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : IDisposable
+internal sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly VectorMemory _memory = new(memoryBudgetBytes);

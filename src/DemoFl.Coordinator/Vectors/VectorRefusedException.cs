@@ -1,5 +1,4 @@
 namespace DemoFl.Coordinator.Vectors;
 
 /// <summary>A vector is not acceptable in the round's current state; the message says why.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class VectorRefusedException(string message) : Exception(message);
+internal sealed class VectorRefusedException(string message) : Exception(message);

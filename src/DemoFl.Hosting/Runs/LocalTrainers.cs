@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;

@@ -5,8 +5,7 @@ namespace DemoFl.Identity;
 /// <param name="End">Its last valid moment.</param>
 /// <param name="Notice">The time before the end from which a warning is due.</param>
 /// <param name="Fix">The remedy, as a clause with a full stop.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CertificateExpiry(string Subject, DateTimeOffset End, TimeSpan Notice, string Fix)
+internal sealed record CertificateExpiry(string Subject, DateTimeOffset End, TimeSpan Notice, string Fix)
 {
     /// <summary>The notice for a server's or a client's certificate.</summary>
     public static readonly TimeSpan LeafNotice = TimeSpan.FromDays(14);

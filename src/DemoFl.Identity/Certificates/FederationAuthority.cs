@@ -12,8 +12,7 @@ namespace DemoFl.Identity;
 /// <remarks>
 /// Certificates are valid from five minutes before <c>now</c>, but not before their authority, until <c>now</c> plus the lifetime.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FederationAuthority
+internal static class FederationAuthority
 {
     /// <summary>The longest name of an authority, in characters: the bound of a common name (RFC 5280, appendix A.1).</summary>
     public const int MaxNameLength = 64;

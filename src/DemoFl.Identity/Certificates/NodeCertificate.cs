@@ -7,8 +7,7 @@ namespace DemoFl.Identity;
 /// <param name="key">The node's key; owned by the caller.</param>
 /// <param name="complain">Receives the error of a failed reload. The previous certificate stays in use.</param>
 /// <exception cref="IdentityFileException">The file exists but holds no certificate.</exception>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeCertificate(string path, IdentityKey key, Action<string> complain)
+internal sealed class NodeCertificate(string path, IdentityKey key, Action<string> complain)
 {
     private readonly FollowedFile<ReadOnlyMemory<byte>> _file = new(
         path,

@@ -7,7 +7,7 @@ namespace DemoFl.Identity;
 /// The local TLS credentials: a certificate with its private key and intermediate CA certificates. The chain is built once, offline.
 /// Thread-safe except for disposal.
 /// </summary>
-public sealed class OwnCertificate : IDisposable
+internal sealed class OwnCertificate : IDisposable
 {
     private readonly X509Certificate2 _given;
 

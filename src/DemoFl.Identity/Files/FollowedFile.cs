@@ -2,8 +2,7 @@ namespace DemoFl.Identity;
 
 /// <summary>A hot-reloaded file, which provides its latest valid contents. Thread-safe.</summary>
 /// <typeparam name="T">The parsed contents.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FollowedFile<T>
+internal sealed class FollowedFile<T>
 {
     /// <summary>The minimum interval between checks, in milliseconds.</summary>
     private const long PollInterval = 1000;

@@ -4,7 +4,7 @@ namespace DemoFl.Identity;
 /// A key, certificate, roster or token file cannot be used. The message names the file, what is wrong with it and what to do; it never
 /// quotes a secret.
 /// </summary>
-public sealed class IdentityFileException : IOException
+internal sealed class IdentityFileException : IOException
 {
     /// <param name="path">The file.</param>
     /// <param name="complaint">What is wrong and what to do, continuing "The file 'path' ...".</param>

@@ -8,8 +8,7 @@ namespace DemoFl.Identity;
 /// Certificates and private keys in PEM files (RFC 7468), in one file or two, as people get them from their authorities. Writes are atomic. Key files get mode 0600 and are refused when
 /// others can read them (Unix). Every failure is an <see cref="IdentityFileException"/> that names the file and what to do. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PemFiles
+internal static class PemFiles
 {
     /// <summary>The largest file of a private key that is read, in bytes.</summary>
     public const int MaxFileSize = 64 * 1024;

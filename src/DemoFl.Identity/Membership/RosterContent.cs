@@ -3,7 +3,7 @@ namespace DemoFl.Identity;
 /// <summary>The part of a <see cref="SignedRoster"/> that its organiser decides.</summary>
 /// <param name="Federation">The federation's name, a <see cref="NodeName"/>.</param>
 /// <param name="Members">The nodes and servers.</param>
-public sealed record RosterContent(string Federation, Roster Members)
+internal sealed record RosterContent(string Federation, Roster Members)
 {
     /// <summary>The most people of a roster.</summary>
     public const int MaxPeople = 256;
@@ -95,13 +95,13 @@ public sealed record RosterContent(string Federation, Roster Members)
 /// <param name="Name">The server's name in the roster.</param>
 /// <param name="Url">The address for nodes and clients.</param>
 /// <param name="PeerUrl">The address for the other servers of its cluster; null for a single server.</param>
-public sealed record RosterServer(string Name, Uri Url, Uri? PeerUrl = null);
+internal sealed record RosterServer(string Name, Uri Url, Uri? PeerUrl = null);
 
 /// <summary>A user of the federation's servers.</summary>
 /// <param name="Name">Appears as the author of jobs and in the audit log.</param>
 /// <param name="Role">The user's rights.</param>
 /// <param name="TokenHash">The SHA-256 of the token's UTF-8 bytes, as <see cref="JoinTokens.HashOf"/> gives it.</param>
-public sealed record RosterPerson(string Name, PersonRole Role, string TokenHash)
+internal sealed record RosterPerson(string Name, PersonRole Role, string TokenHash)
 {
     internal static bool IsName(string name)
     {
@@ -116,7 +116,7 @@ public sealed record RosterPerson(string Name, PersonRole Role, string TokenHash
 }
 
 /// <summary>The rights of a user. Each role includes those before it.</summary>
-public enum PersonRole
+internal enum PersonRole
 {
     /// <summary>Reads the status, jobs and results.</summary>
     Viewer,

@@ -1,7 +1,7 @@
 namespace DemoFl.Identity;
 
 /// <summary>Holds the newest <see cref="SignedRoster"/> of one organiser and federation, also across restarts. Thread-safe.</summary>
-public sealed class RosterStore
+internal sealed class RosterStore
 {
     /// <summary>The usual folder, in a server's folder or a node's state folder.</summary>
     public const string FolderName = "rosters";

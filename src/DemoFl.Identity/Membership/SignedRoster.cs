@@ -20,7 +20,7 @@ namespace DemoFl.Identity;
 /// #: signature 3q2+7w...
 /// </code>
 /// </summary>
-public sealed class SignedRoster
+internal sealed class SignedRoster
 {
     /// <summary>The longest text, in characters, all of them ASCII. It holds about 7,000 keys.</summary>
     public const int MaxSize = 1024 * 1024;

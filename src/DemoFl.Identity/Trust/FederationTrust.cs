@@ -12,7 +12,7 @@ namespace DemoFl.Identity;
 /// authentication alone, carry exactly the URI urn:demofl:node:NAME of the claimed name, and hold the claimed key. What this machine happens to
 /// have installed counts for nothing: all nodes must judge alike.
 /// </remarks>
-public sealed class FederationTrust : ITrustPolicy
+internal sealed class FederationTrust : ITrustPolicy
 {
     /// <summary>The largest certificate that is looked at, with those of the authorities below the federation's, in bytes of DER.</summary>
     public const int MaxCertificateSize = 8 * 1024;

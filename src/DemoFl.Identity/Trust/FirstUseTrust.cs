@@ -8,7 +8,7 @@ namespace DemoFl.Identity;
 /// Pins are kept in memory or in a file. The file is a roster: once reviewed, it can be used as one. Thread-safe within a process; two
 /// processes must not share a file.
 /// </remarks>
-public sealed class FirstUseTrust : ITrustPolicy
+internal sealed class FirstUseTrust : ITrustPolicy
 {
     /// <summary>
     /// The most names that are pinned: more than a round can have parties, since each of its leaders pins them all. Names cost an attacker nothing, so

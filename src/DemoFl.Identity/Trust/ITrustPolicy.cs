@@ -3,7 +3,7 @@ namespace DemoFl.Identity;
 /// <summary>
 /// Decides whether a key belongs to a name: the root of every promise against an active server. Implementations are thread-safe.
 /// </summary>
-public interface ITrustPolicy
+internal interface ITrustPolicy
 {
     /// <summary>
     /// Whether the decisions rest on something that the server cannot forge: a roster or a federation key. If not, the promises hold

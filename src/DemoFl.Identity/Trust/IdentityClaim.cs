@@ -7,7 +7,7 @@ namespace DemoFl.Identity;
 /// <param name="Name">The claimed name, from an untrusted source; policies refuse names that <see cref="NodeName"/> does not allow.</param>
 /// <param name="PublicKey">The encoded key (<see cref="IdentityPublicKey"/>).</param>
 /// <param name="Certificate">A DER certificate of at most <see cref="FederationTrust.MaxCertificateSize"/> bytes, or empty.</param>
-public sealed record IdentityClaim(string Name, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Certificate)
+internal sealed record IdentityClaim(string Name, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Certificate)
 {
     /// <summary>Equality of contents, not of the memory they lie in.</summary>
     public bool Equals(IdentityClaim? other) =>

@@ -7,7 +7,7 @@ namespace DemoFl.Identity;
 /// Judges TLS certificates by their key alone, as RFC 7250 does with raw public keys: names, dates and issuers say nothing here, since whoever
 /// finishes the handshake has the private key. Thread-safe.
 /// </summary>
-public sealed class PinnedKeys
+internal sealed class PinnedKeys
 {
     private volatile Dictionary<string, ReadOnlyMemory<byte>> _keys;
 

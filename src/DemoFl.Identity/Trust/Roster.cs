@@ -12,7 +12,7 @@ namespace DemoFl.Identity;
 /// </code>
 /// The last word is the Base64 of the encoded public key. No name and no key appears twice. Immutable, hence thread-safe.
 /// </summary>
-public sealed class Roster
+internal sealed class Roster
 {
     /// <summary>The most entries of a roster.</summary>
     public const int MaxEntries = 65_536;

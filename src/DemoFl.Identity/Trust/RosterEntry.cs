@@ -4,7 +4,7 @@ namespace DemoFl.Identity;
 /// <param name="Name">A <see cref="NodeName"/>.</param>
 /// <param name="PublicKey">The encoded key, 91 bytes (<see cref="IdentityPublicKey"/>).</param>
 /// <param name="IsServer">Whether the key signs for the server. A server's key never passes as a node's.</param>
-public sealed record RosterEntry(string Name, ReadOnlyMemory<byte> PublicKey, bool IsServer = false)
+internal sealed record RosterEntry(string Name, ReadOnlyMemory<byte> PublicKey, bool IsServer = false)
 {
     /// <summary>Ends the line of a spare. Readers that do not know it see a comment, and trust the node as a leader.</summary>
     private const string SpareMark = " #: spare";

@@ -1,7 +1,7 @@
 namespace DemoFl.Identity;
 
 /// <summary>Trusts the nodes of a roster. Vouches for keys: the server cannot add to a roster that the owners hold.</summary>
-public sealed class RosterTrust : ITrustPolicy
+internal sealed class RosterTrust : ITrustPolicy
 {
     private readonly Func<Roster> _roster;
     private volatile Intersection? _intersection;

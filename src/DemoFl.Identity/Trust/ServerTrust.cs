@@ -7,7 +7,7 @@ namespace DemoFl.Identity;
 /// Validates a server's TLS certificate: validity period, host name, and a chain to a trusted CA through the presented intermediates. Each
 /// error names the fix and who must apply it. Never uses the network. Thread-safe.
 /// </summary>
-public sealed class ServerTrust
+internal sealed class ServerTrust
 {
     private const int HostsNamed = 3;
 

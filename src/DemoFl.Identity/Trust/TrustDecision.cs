@@ -1,7 +1,7 @@
 namespace DemoFl.Identity;
 
 /// <summary>What a trust policy decided. Both texts are for people, hold nothing secret, and are safe to log.</summary>
-public abstract record TrustDecision
+internal abstract record TrustDecision
 {
     private TrustDecision()
     {

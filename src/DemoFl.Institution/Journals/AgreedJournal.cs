@@ -17,8 +17,7 @@ namespace DemoFl.Institution.Journals;
 /// A Raft log replicated among institutions. An entry is committed once a majority has it on disk, and all read the same entries in the
 /// same order. Writable while a majority is reachable. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
+internal sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
 {
     /// <summary>Length of the random id that prefixes each entry, which deduplicates retries.</summary>
     private const int IdBytes = 16;

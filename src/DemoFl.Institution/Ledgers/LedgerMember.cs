@@ -10,8 +10,7 @@ namespace DemoFl.Institution.Ledgers;
 /// An institution running a ledger job. There is no coordinator, leader or secure aggregation: every vector goes to all parties. Dispose
 /// stops it; the others continue while they have a quorum.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerMember : IAsyncDisposable
+internal sealed class LedgerMember : IAsyncDisposable
 {
     /// <summary>The ledger's subfolder in the run folder.</summary>
     public const string FolderName = "ledger";

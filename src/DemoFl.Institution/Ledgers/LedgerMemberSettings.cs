@@ -5,8 +5,7 @@ using DemoFl.Relay.Members;
 namespace DemoFl.Institution.Ledgers;
 
 /// <summary>Settings of an institution that takes part in a ledger.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LedgerMemberSettings : PeerPlace
+internal sealed record LedgerMemberSettings : PeerPlace
 {
     /// <summary>The terms that all parties share. Their party list is <see cref="HoldersOf"/> the peers.</summary>
     public required LedgerTerms Terms { get; init; }

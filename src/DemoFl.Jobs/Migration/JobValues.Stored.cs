@@ -1,7 +1,7 @@
 namespace DemoFl.Jobs;
 
 // Release 8 accepted as.Date of a time, and schemas with a declaration that has no effect. A new job is refused for either.
-public sealed partial class JobValues
+internal sealed partial class JobValues
 {
     /// <summary>Whether the expressions are those of a job that has already been accepted.</summary>
     internal bool HasStoredExpressions { get; private init; }

@@ -3,8 +3,7 @@ using System.Globalization;
 namespace DemoFl.Jobs;
 
 /// <summary>A time as a number with the unit ms, s, m or h, as settings have it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DurationText
+internal static class DurationText
 {
     /// <summary>What such a text looks like.</summary>
     public const string Pattern = @"^([0-9]+\.?[0-9]*|\.[0-9]+)(ms|s|m|h)$";

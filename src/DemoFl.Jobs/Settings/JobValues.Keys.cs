@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Jobs;
 
 // The values by key, on which the public properties rest.
-public sealed partial class JobValues
+internal sealed partial class JobValues
 {
     /// <summary>The canonical text of each key that has a valid value.</summary>
     private readonly SortedDictionary<string, string> _texts = new(StringComparer.Ordinal);

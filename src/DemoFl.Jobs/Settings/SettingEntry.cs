@@ -6,8 +6,7 @@ namespace DemoFl.Jobs;
 /// <param name="Texts">The value, or all of a list; null for anything deeper.</param>
 /// <param name="IsList">Whether it was written as a list.</param>
 /// <param name="Places">Where each text of a list stands.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SettingEntry(
+internal sealed record SettingEntry(
     string Key, SettingPlace Place, IReadOnlyList<string>? Texts, bool IsList, IReadOnlyList<SettingPlace> Places)
 {
     /// <summary>The value if it is a map.</summary>

@@ -3,7 +3,7 @@ namespace DemoFl.Jobs;
 /// <summary>An error in a setting.</summary>
 /// <param name="Place">The value's location; null for a conflict between values.</param>
 /// <param name="Complaint">The message: cause and fix.</param>
-public readonly record struct SettingError(SettingPlace? Place, string Complaint)
+internal readonly record struct SettingError(SettingPlace? Place, string Complaint)
 {
     /// <summary>
     /// Formats the error as one line. Control characters are replaced, so quoted input cannot inject line breaks or terminal escapes.

@@ -3,7 +3,7 @@ namespace DemoFl.Jobs;
 /// <summary>A settings file or override is invalid. The message has one line per error.</summary>
 /// <param name="errors">All errors found.</param>
 /// <param name="cause">The underlying parser exception, if any.</param>
-public sealed class SettingsException(IReadOnlyList<SettingError> errors, Exception? cause = null)
+internal sealed class SettingsException(IReadOnlyList<SettingError> errors, Exception? cause = null)
     : FormatException(string.Join(Environment.NewLine, errors), cause)
 {
     /// <summary>A single error without a location.</summary>

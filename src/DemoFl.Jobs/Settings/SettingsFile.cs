@@ -9,8 +9,7 @@ namespace DemoFl.Jobs;
 /// <param name="kind">The file type's name in messages, such as "job file".</param>
 /// <param name="command">The command of <c>demofl</c> whose help shows an example.</param>
 /// <param name="keys">The keys that it may have.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SettingsFile(string kind, string command, IEnumerable<string> keys)
+internal sealed class SettingsFile(string kind, string command, IEnumerable<string> keys)
 {
     private const int MaxFileBytes = 1024 * 1024;
 

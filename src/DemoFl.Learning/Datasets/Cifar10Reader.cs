@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// Reads CIFAR-10 in its binary version, plain or gzip: records of one label byte and 3 x 32 x 32 pixels, channel-major; pixels become
 /// 0 to 1. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Cifar10Reader
+internal static class Cifar10Reader
 {
     /// <summary>The number of classes.</summary>
     public const int Classes = 10;

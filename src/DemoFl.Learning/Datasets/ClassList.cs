@@ -3,8 +3,7 @@ namespace DemoFl.Learning;
 /// <summary>The declared classes of a dataset that may lack some of them: their count, or their names in index order.</summary>
 /// <param name="Count">The number of classes; 0 infers it from the file.</param>
 /// <param name="Names">The class names; null if labels are numeric or indexed alphabetically.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClassList(int Count = 0, IReadOnlyList<string>? Names = null)
+internal sealed record ClassList(int Count = 0, IReadOnlyList<string>? Names = null)
 {
     private const char Separator = '/';
 

@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 /// Examples in memory with their answers: features row-major [Count x Input.Length], each example channel-major (channels, height, width), and one
 /// label in 0 to Classes - 1 per example, or in regression one number. Immutable by contract (the arrays are not copied) and safe to share between threads.
 /// </summary>
-public sealed class Dataset
+internal sealed class Dataset
 {
     /// <summary>The most feature values of a set that lies in one array, as images do (2 GiB).</summary>
     public const int MaxValues = 1 << 29;

@@ -5,7 +5,7 @@ namespace DemoFl.Learning;
 /// <param name="TrainingShare">
 /// The share of the training examples that may be used, above 0 and up to 1; at least one stays. The same data give the same examples.
 /// </param>
-public sealed record DatasetLimits(IReadOnlyList<string>? Columns = null, double TrainingShare = 1)
+internal sealed record DatasetLimits(IReadOnlyList<string>? Columns = null, double TrainingShare = 1)
 {
     /// <summary>A stream of draws that no other part of the library uses.</summary>
     private const ulong Seed = 0x6F77_6E65_7273;

@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning;
 
 /// <summary>Data sets by specification. Thread-safe.</summary>
-public static class Datasets
+internal static class Datasets
 {
     private const string TablePrefix = "csv:";
 

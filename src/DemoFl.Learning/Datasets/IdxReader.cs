@@ -4,8 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning;
 
 /// <summary>Reads image sets in the IDX format of MNIST and its relatives, plain or gzip; pixels become 0 to 1. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class IdxReader
+internal static class IdxReader
 {
     /// <summary>The largest image side in pixels.</summary>
     public const int MaxSide = 4_096;

@@ -1,7 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>The shape of one example: channels, height, width. A row of n plain columns is (1, 1, n).</summary>
-public readonly record struct InputShape(int Channels, int Height, int Width)
+internal readonly record struct InputShape(int Channels, int Height, int Width)
 {
     /// <summary>The number of features of one example.</summary>
     public int Length => Channels * Height * Width;

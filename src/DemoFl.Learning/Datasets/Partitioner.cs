@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 /// Splits a data set among parties: every example goes to exactly one party and no party is left empty. Equal data, scheme and seed give
 /// the same split.
 /// </summary>
-public static class Partitioner
+internal static class Partitioner
 {
     /// <summary>The most label shards per party.</summary>
     public const int MaxShards = 1_000;

@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// Reads examples from a table of numeric features and a label. <see cref="TableReader"/> detects the format; features are not scaled.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TableExamples
+internal static class TableExamples
 {
     /// <summary>The label column's name that means the last column.</summary>
     public const string LastColumn = "last";

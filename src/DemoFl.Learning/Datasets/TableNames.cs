@@ -4,7 +4,7 @@ namespace DemoFl.Learning;
 /// <param name="Features">The columns' names, in the order of the features.</param>
 /// <param name="Label">The label's column; null where there is none.</param>
 /// <param name="Classes">The class names by index; null for numeric labels.</param>
-public sealed record TableNames(IReadOnlyList<string> Features, string? Label, IReadOnlyList<string>? Classes)
+internal sealed record TableNames(IReadOnlyList<string> Features, string? Label, IReadOnlyList<string>? Classes)
 {
     /// <summary>Whether the names come from the file. Otherwise columns are named by position.</summary>
     public bool AreGiven { get; init; }

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// <param name="Examples">The rows, with placeholder labels.</param>
 /// <param name="Lines">The line of each row in its file, or its number in its sheet.</param>
 /// <param name="Labels">Each row's class; null if unlabelled, or if the file alone does not determine the class indices.</param>
-public sealed record TableRows(Dataset Examples, IReadOnlyList<int> Lines, IReadOnlyList<int?> Labels)
+internal sealed record TableRows(Dataset Examples, IReadOnlyList<int> Lines, IReadOnlyList<int?> Labels)
 {
     /// <summary>Reads a table for a model.</summary>
     /// <param name="path">The file.</param>

@@ -3,7 +3,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// A data set split into the part to train on and the part held out to judge the model by; both of one input shape and class count.
 /// </summary>
-public sealed record TrainTest(Dataset Train, Dataset Test)
+internal sealed record TrainTest(Dataset Train, Dataset Test)
 {
     /// <summary>The effect of the task's filter on the whole table; null if no filter was applied.</summary>
     internal FilterCounts? Filtered { get; init; }

@@ -9,8 +9,7 @@ namespace DemoFl.Learning;
 /// Fetches public data sets from the first mirror that delivers what the pinned hash says. A file appears under its name only when it is
 /// whole and verified (temporary file, then rename; what a crash takes back can be fetched again). Thread-safe for different directories.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DatasetDownload
+internal sealed class DatasetDownload
 {
     /// <summary>A mirror that sends nothing for this long by default is given up.</summary>
     public static readonly TimeSpan DefaultStallTimeout = TimeSpan.FromSeconds(30);

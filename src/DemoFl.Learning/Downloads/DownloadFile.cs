@@ -11,6 +11,5 @@ namespace DemoFl.Learning;
 /// <param name="MaxBytes">The most bytes that are accepted, of the file and of its decompressed content.</param>
 /// <param name="Members">For a <c>.tar.gz</c>: the members to unpack into the directory; the archive itself is not kept. Empty: keep the
 /// file.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DownloadFile(
+internal sealed record DownloadFile(
     string FileName, ImmutableArray<Uri> Mirrors, string Sha256, bool HashesDecompressed, long MaxBytes, ImmutableArray<string> Members);

@@ -4,5 +4,4 @@ namespace DemoFl.Learning;
 /// <param name="FileName">The file being fetched.</param>
 /// <param name="BytesReceived">Bytes received so far, as they come over the wire.</param>
 /// <param name="BytesTotal">Bytes in all, where the mirror says so.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DownloadProgress(string FileName, long BytesReceived, long? BytesTotal);
+internal sealed record DownloadProgress(string FileName, long BytesReceived, long? BytesTotal);

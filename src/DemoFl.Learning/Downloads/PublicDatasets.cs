@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Learning;
 
 /// <summary>The public data sets that can be fetched, with their mirrors and pinned hashes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PublicDatasets
+internal static class PublicDatasets
 {
     private const long MegaByte = 1_000_000;
 

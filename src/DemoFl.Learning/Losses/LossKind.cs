@@ -1,7 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>The loss that training minimises, summed over examples; o is the model's output and y the target.</summary>
-public enum LossKind
+internal enum LossKind
 {
     /// <summary>Softmax cross-entropy over one output per class, in nats.</summary>
     Softmax,

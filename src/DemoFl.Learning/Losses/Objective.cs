@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 /// <param name="ClassWeights">
 /// One weight per class, 0 to <see cref="MaxClassWeight"/>, which scales the loss and gradient of its examples. The default is 1 for all.
 /// </param>
-public sealed record Objective(int Outputs, LossKind Loss = LossKind.Softmax, ImmutableArray<float> ClassWeights = default)
+internal sealed record Objective(int Outputs, LossKind Loss = LossKind.Softmax, ImmutableArray<float> ClassWeights = default)
 {
     /// <summary>The largest weight of a class.</summary>
     public const float MaxClassWeight = 1_000_000;

@@ -4,5 +4,4 @@ namespace DemoFl.Learning;
 /// <param name="Count">The number of examples.</param>
 /// <param name="Probability">The mean predicted probability; NaN for an empty bin.</param>
 /// <param name="Accuracy">The fraction predicted correctly; equals the mean probability for a calibrated model.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CalibrationBin(long Count, double Probability, double Accuracy);
+internal sealed record CalibrationBin(long Count, double Probability, double Accuracy);

@@ -4,8 +4,7 @@ using DemoFl.Storage;
 namespace DemoFl.Learning;
 
 /// <summary>Additive classification metrics. Without examples, all metrics are NaN.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClassTally : MeasureTally
+internal sealed class ClassTally : MeasureTally
 {
     /// <summary>The maximum number of classes, at which a tally has half a million integers.</summary>
     public const int MaxClasses = 256;

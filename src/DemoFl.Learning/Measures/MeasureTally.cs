@@ -5,8 +5,7 @@ namespace DemoFl.Learning;
 /// <see cref="ClassTally"/> is for classification, <see cref="NumberTally"/> for regression. Created by <see cref="Evaluator.Tally"/>;
 /// immutable and thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class MeasureTally
+internal abstract class MeasureTally
 {
     /// <summary>Sums of fractions (log losses, probabilities, squares) are kept in units of 2^-24.</summary>
     public const int FractionBits = 24;

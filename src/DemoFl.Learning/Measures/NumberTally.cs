@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// Additive regression metrics. Targets are encoded in a public unit, such as their largest plausible value; metrics are reported in the
 /// original units. Without examples, all metrics are NaN.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NumberTally : MeasureTally
+internal sealed class NumberTally : MeasureTally
 {
     /// <summary>
     /// The maximum magnitude of a target, in units. Predictions are clamped to it, so sums fit 64 bits for two million examples and any

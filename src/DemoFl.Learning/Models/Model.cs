@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 /// (they are a flat vector of Layout.Length floats that callers own) and is safe to share between threads. Built by
 /// <see cref="Models.Parse"/> and <see cref="Models.Build"/>.
 /// </summary>
-public sealed class Model
+internal sealed class Model
 {
     private readonly ImmutableArray<int> _offsets;
 

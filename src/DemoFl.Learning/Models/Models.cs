@@ -5,8 +5,7 @@ using DemoFl.Storage;
 namespace DemoFl.Learning;
 
 /// <summary>The embedded models, by specification.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Models
+internal static class Models
 {
     /// <summary>The most hidden layers of an MLP.</summary>
     public const int MaxHiddenLayers = 16;

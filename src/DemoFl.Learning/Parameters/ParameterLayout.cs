@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 /// How a model's named tensors lie in one flat vector of d float32 values: one after the other, in this order, each row-major.
 /// Immutable and safe to share between threads.
 /// </summary>
-public sealed class ParameterLayout
+internal sealed class ParameterLayout
 {
     /// <summary>The most tensors a model may have.</summary>
     public const int MaxTensors = 65_536;

@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 /// eight bytes little-endian header length, a JSON header, then the tensors' bytes without gaps. Equal input gives equal bytes.
 /// Thread-safe.
 /// </summary>
-public static class Safetensors
+internal static class Safetensors
 {
     /// <summary>The longest header that is read, in bytes.</summary>
     public const int MaxHeaderBytes = 16 * 1024 * 1024;

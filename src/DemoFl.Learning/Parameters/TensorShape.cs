@@ -4,7 +4,7 @@ using DemoFl.Storage;
 namespace DemoFl.Learning;
 
 /// <summary>The name and the dimensions of one float32 tensor, in row-major order. Immutable; equal when name and dimensions are.</summary>
-public sealed record TensorShape
+internal sealed record TensorShape
 {
     /// <summary>The most dimensions a tensor may have.</summary>
     public const int MaxRank = 8;

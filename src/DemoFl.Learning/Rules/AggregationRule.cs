@@ -12,7 +12,7 @@ namespace DemoFl.Learning;
 /// The rule's parameter: the number of vectors to select (<see cref="RuleKind.Nearest"/>) or of Byzantine vectors to tolerate; 0 if there
 /// is none.
 /// </param>
-public sealed record AggregationRule(RuleKind Kind, int Number) : IUpdateRule
+internal sealed record AggregationRule(RuleKind Kind, int Number) : IUpdateRule
 {
     private static readonly (RuleKind Kind, string Name, bool HasNumber)[] Names =
     [
@@ -101,7 +101,7 @@ public sealed record AggregationRule(RuleKind Kind, int Number) : IUpdateRule
 }
 
 /// <summary>Aggregation rules for vectors that may be poisoned.</summary>
-public enum RuleKind
+internal enum RuleKind
 {
     /// <summary>l-nearest aggregation: the mean of the vectors best aligned with the sum of all directions (Chen et al. 2018).</summary>
     Nearest,

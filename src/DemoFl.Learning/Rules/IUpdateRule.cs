@@ -4,7 +4,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>An aggregation rule over a round's individual updates.</summary>
-public interface IUpdateRule
+internal interface IUpdateRule
 {
     /// <summary>Aggregates the updates into one step.</summary>
     /// <param name="updates">At least one: the parties' differences to W_t, in units of <see cref="OpenUpdate.Unit"/>.</param>

@@ -8,8 +8,7 @@ namespace DemoFl.Learning;
 /// <summary>An unmasked update in fixed point, so that aggregation rules give the same result on any processor.</summary>
 /// <param name="Vector">The update in units of <see cref="Unit"/>.</param>
 /// <param name="Lanes">The party's counters.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OpenUpdate(ImmutableArray<long> Vector, Lanes Lanes)
+internal sealed record OpenUpdate(ImmutableArray<long> Vector, Lanes Lanes)
 {
     /// <summary>The fixed-point resolution, 2^-32.</summary>
     public const double Unit = 1.0 / (1L << 32);

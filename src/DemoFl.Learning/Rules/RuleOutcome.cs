@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// <param name="Sum">The coordinate-wise sum.</param>
 /// <param name="Count">The divisor; at least 1.</param>
 /// <param name="LeftOut">The indices of excluded vectors; empty for rules that use all vectors.</param>
-public sealed record RuleOutcome(long[] Sum, int Count, int[] LeftOut)
+internal sealed record RuleOutcome(long[] Sum, int Count, int[] LeftOut)
 {
     /// <summary>Sums the selected vectors.</summary>
     internal static RuleOutcome SumOf(ImmutableArray<long>[] vectors, int[] chosen)

@@ -9,8 +9,7 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="training">The task that applies the aggregated step.</param>
 /// <param name="rule">The aggregation rule.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RuledTraining(IRoundSubject training, IUpdateRule rule) : IRoundSubject
+internal sealed class RuledTraining(IRoundSubject training, IUpdateRule rule) : IRoundSubject
 {
     /// <inheritdoc/>
     public string Name => training.Name;

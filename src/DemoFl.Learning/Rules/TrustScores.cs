@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// FLTrust (Cao et al. 2021): weights each vector by its cosine similarity to a trusted vector, clipped at 0, after rescaling it to the
 /// trusted vector's norm.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TrustScores
+internal static class TrustScores
 {
     /// <summary>Aggregates the vectors. The result is zero if none has a positive trust score.</summary>
     /// <param name="vectors">One or more vectors of equal length.</param>

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// FLTrust's root dataset (Cao et al. 2021): a few examples on which the coordinator trains each round like a party. Updates are weighted
 /// by their similarity to the result.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrustedSet : IUpdateRule
+internal sealed class TrustedSet : IUpdateRule
 {
     /// <summary>The root dataset's size, as in the paper.</summary>
     public const int Size = 100;

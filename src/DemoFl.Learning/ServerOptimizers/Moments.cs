@@ -3,7 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>A server optimiser's state between two rounds, with its hash. Immutable.</summary>
-public sealed class Moments
+internal sealed class Moments
 {
     /// <summary>Takes ownership of the array, which must not be modified afterwards.</summary>
     public Moments(ParameterLayout layout, float[] values)

@@ -11,7 +11,7 @@ namespace DemoFl.Learning;
 /// <param name="beta1">Decay of the first moment m, 0 to below 1.</param>
 /// <param name="beta2">Decay of the second moment v, 0 to below 1; unused by momentum.</param>
 /// <param name="tau">The degree of adaptivity, above 0; unused by momentum. v starts at tau^2.</param>
-public sealed class ServerOptimizer(ServerOptimizerKind kind, double learningRate, double beta1, double beta2, double tau)
+internal sealed class ServerOptimizer(ServerOptimizerKind kind, double learningRate, double beta1, double beta2, double tau)
 {
     private bool HasSecondMoment => kind is ServerOptimizerKind.Adam or ServerOptimizerKind.Yogi;
 

@@ -1,7 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>Which server optimiser.</summary>
-public enum ServerOptimizerKind
+internal enum ServerOptimizerKind
 {
     /// <summary>FedAvgM: m = beta1 m + delta; w += eta m.</summary>
     Momentum = 1,

@@ -3,7 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>A strategy's view of one round: the aggregate, and the state and selection weights for the next round.</summary>
-public sealed class StrategyRound
+internal sealed class StrategyRound
 {
     /// <summary>Maximum size of <see cref="Memory"/> in bytes.</summary>
     public const int MaxMemory = 1 << 30;

@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// A party's own statistics of its columns, put where a standardized model keeps the federation's: averaged over parties, weighted by their counts
 /// of examples, they are those of all examples together. In doubles, example by example, rounded to float32 at the end. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ColumnStatistics
+internal static class ColumnStatistics
 {
     /// <summary>The mean and the mean magnitude of every column take the place of <paramref name="parameters"/>'; all else stays.</summary>
     /// <exception cref="ArgumentException">The model is not standardized, or does not suit the data or the parameters.</exception>

@@ -4,5 +4,4 @@ namespace DemoFl.Learning;
 /// <param name="Loss">The mean of the model's loss; of cross-entropy, in nats, unless it was built for another.</param>
 /// <param name="Accuracy">The share classified correctly, 0 to 1; 0 in regression.</param>
 /// <param name="Count">The number of examples.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Evaluation(double Loss, double Accuracy, int Count);
+internal sealed record Evaluation(double Loss, double Accuracy, int Count);

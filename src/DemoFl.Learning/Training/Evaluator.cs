@@ -4,8 +4,7 @@ using DemoFl.Storage;
 namespace DemoFl.Learning;
 
 /// <summary>Judges parameters on a data set. Stateless and thread-safe; the result does not depend on the number of threads.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Evaluator
+internal static class Evaluator
 {
     /// <summary>The most threads.</summary>
     public const int MaxThreads = 1_024;

@@ -3,8 +3,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// Plain federated averaging (McMahan et al., 2017), in one process and without any protection: the reference to compare with.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FedAvg
+internal static class FedAvg
 {
     /// <summary>The mean of the parties' parameters, weighted by their sample counts, summed in doubles in the order given.</summary>
     /// <param name="parameters">One vector per party, all of length d.</param>

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// on one machine, whatever the number of threads. What it computes in is allocated once and shared with the trainers that come after it
 /// (<see cref="TrainingMemory"/>). Not thread-safe: one call at a time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LocalTrainer
+internal sealed class LocalTrainer
 {
     /// <summary>Larger batches are worked off in chunks of this many examples, so that activations stay within the caches.</summary>
     private const int MaxChunk = 64;

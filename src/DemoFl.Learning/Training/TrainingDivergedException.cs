@@ -1,8 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>Local training left the finite numbers. The text says what to change and tells nothing of the examples.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrainingDivergedException : ArithmeticException
+internal sealed class TrainingDivergedException : ArithmeticException
 {
     /// <param name="epoch">The epoch whose loss is not finite, from 1.</param>
     /// <param name="learningRate">The learning rate it happened with.</param>

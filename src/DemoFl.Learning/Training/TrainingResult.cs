@@ -11,7 +11,7 @@ namespace DemoFl.Learning;
 /// <param name="LossSum">The sum of the model's losses; of cross-entropy, in nats, unless it was built for another.</param>
 /// <param name="Correct">How many examples were classified correctly; 0 in regression.</param>
 /// <param name="Evaluated">How many examples LossSum and Correct cover.</param>
-public sealed record TrainingResult(long SampleCount, double LossSum, long Correct, long Evaluated)
+internal sealed record TrainingResult(long SampleCount, double LossSum, long Correct, long Evaluated)
 {
     /// <summary>Whether <see cref="Correct"/> was measured even if it is 0. A count above 0 is always taken as measured.</summary>
     public bool HasAccuracy { get; init; }

@@ -11,8 +11,7 @@ namespace DemoFl.Learning;
 /// <param name="Momentum">0 (none) to below 1; the velocity starts at zero in every round.</param>
 /// <param name="WeightDecay">L2 penalty, 0 to 1.</param>
 /// <param name="Proximal">FedProx's mu, 0 (none) to 100: each gradient gains mu * (w - w_t), w_t being the global model.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TrainingSettings(
+internal sealed record TrainingSettings(
     int Epochs = 1, int BatchSize = 32, float LearningRate = 0.05f, float Momentum = 0, float WeightDecay = 0, float Proximal = 0)
 {
     /// <summary>The most local epochs.</summary>

@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 /// <param name="Contributions">At most one per party, in party order.</param>
 /// <param name="Attempt">The voting attempt that committed the block; 0 under proof of work.</param>
 /// <param name="Signatures">Signatures that certify the block, in party order (<see cref="WriterRule"/>).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Block(
+internal sealed record Block(
     BlockHead Head,
     ImmutableArray<Contribution> Contributions,
     int Attempt,
@@ -31,5 +30,4 @@ public sealed record Block(
 /// <summary>A party's signature on a block.</summary>
 /// <param name="Holder">The party's index in the ledger's terms.</param>
 /// <param name="Signature">Signature of its consensus message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockSignature(int Holder, ReadOnlyMemory<byte> Signature);
+internal sealed record BlockSignature(int Holder, ReadOnlyMemory<byte> Signature);

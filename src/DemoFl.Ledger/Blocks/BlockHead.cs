@@ -10,8 +10,7 @@ namespace DemoFl.Ledger;
 /// <param name="Writer">Party index of the proposer.</param>
 /// <param name="Contributions">Hash of the contributions.</param>
 /// <param name="Model">Hash of the model after this block.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockHead(long Height, Hash256 Previous, int Writer, Hash256 Contributions, Hash256 Model)
+internal sealed record BlockHead(long Height, Hash256 Previous, int Writer, Hash256 Contributions, Hash256 Model)
 {
     /// <summary>Encoded size in bytes.</summary>
     public const int Size = sizeof(long) + sizeof(int) + (3 * Hash256.Size) + (3 * sizeof(long));

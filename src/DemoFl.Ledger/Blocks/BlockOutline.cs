@@ -8,8 +8,7 @@ namespace DemoFl.Ledger;
 /// <param name="Head">The header.</param>
 /// <param name="Vectors">Vector hashes, in party order.</param>
 /// <param name="Signatures">Signatures attached when the block was proposed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockOutline(BlockHead Head, ImmutableArray<Hash256> Vectors, ImmutableArray<BlockSignature> Signatures)
+internal sealed record BlockOutline(BlockHead Head, ImmutableArray<Hash256> Vectors, ImmutableArray<BlockSignature> Signatures)
 {
     /// <summary>Creates the compact form of a block.</summary>
     public static BlockOutline Of(Block block) => new(block.Head, [.. block.Contributions.Select(c => c.Hash)], block.Signatures);

@@ -13,8 +13,7 @@ namespace DemoFl.Ledger;
 /// <param name="Vector">The gradient in fixed point.</param>
 /// <param name="Signature">Signature by the party or its pseudonym.</param>
 /// <param name="By">The pseudonym, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadOnlyMemory<byte> Signature, Pseudonym? By = null)
+internal sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadOnlyMemory<byte> Signature, Pseudonym? By = null)
 {
     private const string Domain = "ledger-vector";
 

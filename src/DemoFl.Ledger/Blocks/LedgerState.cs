@@ -4,8 +4,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>Ledger state after a block: the model and the chain tip. Reproducible from the blocks alone. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerState
+internal sealed class LedgerState
 {
     private readonly long[] _parameters;
     private LinearModel? _model;

@@ -10,8 +10,7 @@ namespace DemoFl.Ledger;
 /// <param name="key">Signing key.</param>
 /// <param name="examples">The local dataset, which is ignored.</param>
 /// <param name="fill">Source of random bytes; null for the system's generator.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GarbageHolder(int place, IdentityKey key, Dataset examples, Action<Span<byte>>? fill = null)
+internal sealed class GarbageHolder(int place, IdentityKey key, Dataset examples, Action<Span<byte>>? fill = null)
     : Holder(place, key, examples)
 {
     /// <summary>Standard deviation of each coordinate.</summary>

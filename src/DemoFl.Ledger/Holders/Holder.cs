@@ -8,8 +8,7 @@ namespace DemoFl.Ledger;
 /// <param name="place">Party index in the ledger's terms.</param>
 /// <param name="key">Signing key.</param>
 /// <param name="examples">The local dataset, which never leaves the party.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public class Holder(int place, IdentityKey key, Dataset examples)
+internal class Holder(int place, IdentityKey key, Dataset examples)
 {
     /// <summary>Party index in the ledger's terms.</summary>
     public int Place => place;

@@ -5,8 +5,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>Byzantine party that proposes blocks with a forged model and accepts every block.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LyingHolder(int place, IdentityKey key, Dataset examples) : Holder(place, key, examples)
+internal sealed class LyingHolder(int place, IdentityKey key, Dataset examples) : Holder(place, key, examples)
 {
     /// <inheritdoc/>
     public override BlockHead Write(LedgerState state, IReadOnlyList<Contribution> contributions) =>

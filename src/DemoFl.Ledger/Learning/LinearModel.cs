@@ -5,8 +5,7 @@ namespace DemoFl.Ledger;
 /// <summary>The model of a ledger: logistic regression for two classes, softmax for more.</summary>
 /// <param name="terms">Defines the model's shape.</param>
 /// <param name="parameters">Row-major fixed-point weights; each row ends with its intercept.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LinearModel(LedgerTerms terms, ReadOnlyMemory<long> parameters)
+internal sealed class LinearModel(LedgerTerms terms, ReadOnlyMemory<long> parameters)
 {
     private readonly DenseNetwork _network = new(terms, parameters.Span);
 

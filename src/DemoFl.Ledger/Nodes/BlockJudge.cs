@@ -9,8 +9,7 @@ namespace DemoFl.Ledger;
 /// a chain commits a block from this cache, at any time after the verdict. Thread-safe.
 /// </summary>
 /// <param name="terms">The ledger's configuration.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlockJudge(LedgerTerms terms)
+internal sealed class BlockJudge(LedgerTerms terms)
 {
     private readonly ConcurrentDictionary<Hash256, Entry> _validated = new();
     private readonly ConcurrentQueue<LedgerChain> _chains = new();

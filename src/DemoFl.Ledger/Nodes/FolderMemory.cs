@@ -10,8 +10,7 @@ namespace DemoFl.Ledger;
 /// <summary>
 /// Durable storage of a standalone party: the ledger, plus its voting state and own contribution in the <c>holder</c> folder.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FolderMemory : ILedgerMemory
+internal sealed class FolderMemory : ILedgerMemory
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<Hash256, long> _heights;

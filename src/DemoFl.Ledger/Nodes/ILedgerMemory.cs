@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>A party's crash-safe storage. Writes are durable when they return. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILedgerMemory
+internal interface ILedgerMemory
 {
     /// <summary>The last saved voting state, or null.</summary>
     SavedPromise? Promise { get; }
@@ -31,5 +30,4 @@ public interface ILedgerMemory
 }
 
 /// <summary>Voting state, with the signed votes that justify it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SavedPromise(BlockPromise Promise, IReadOnlyList<SignedWord> Proof);
+internal sealed record SavedPromise(BlockPromise Promise, IReadOnlyList<SignedWord> Proof);

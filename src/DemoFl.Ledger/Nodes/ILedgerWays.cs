@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>Transport between ledger parties. Messages may be lost. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILedgerWays
+internal interface ILedgerWays
 {
     /// <summary>Broadcasts this party's or another party's signed message.</summary>
     void Tell(SignedWord word);

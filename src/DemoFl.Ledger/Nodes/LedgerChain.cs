@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>A party's chain and the state at its tip. Single writer; any thread may read the state.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerChain
+internal sealed class LedgerChain
 {
     private readonly List<BlockMessage.Found> _titles;
     private readonly ILedgerMemory _memory;

@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Ledger;
 
 /// <summary>An event that a party observes on its ledger.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record LedgerEvent
+internal abstract record LedgerEvent
 {
     private LedgerEvent() { }
 
@@ -29,5 +28,4 @@ public abstract record LedgerEvent
 }
 
 /// <summary>More parties are Byzantine than the ledger tolerates, so the valid chain cannot be determined.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerBrokenException(string message) : Exception(message);
+internal sealed class LedgerBrokenException(string message) : Exception(message);

@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 /// Hosts one ledger party: contributes a vector to every block and takes part in consensus. One mailbox and loop drive the
 /// <see cref="IBlockMachine"/>; slow work runs in the background. Public methods are thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LedgerNode
+internal sealed class LedgerNode
 {
     private const int MailCapacity = 65_536;
 

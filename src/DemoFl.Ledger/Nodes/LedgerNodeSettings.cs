@@ -1,8 +1,7 @@
 namespace DemoFl.Ledger;
 
 /// <summary>Settings and dependencies of one ledger party.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LedgerNodeSettings
+internal sealed record LedgerNodeSettings
 {
     /// <summary>The ledger's configuration.</summary>
     public required LedgerTerms Terms { get; init; }
@@ -59,8 +58,7 @@ public sealed record LedgerNodeSettings
 }
 
 /// <summary>Observes a party's ledger. Calls come from its loop and must return quickly without throwing.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ILedgerObserver
+internal interface ILedgerObserver
 {
     /// <summary>Handles an event.</summary>
     void On(LedgerEvent happened);

@@ -1,8 +1,7 @@
 namespace DemoFl.Ledger;
 
 /// <summary>Runs all parties of a ledger in one process. They learn only what the ledger shows about each other.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LocalLedger
+internal static class LocalLedger
 {
     /// <summary>Long timeouts: no message is lost in process, so any delay is slow computation.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10),

@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 /// <param name="from">The signer's party index.</param>
 /// <param name="message">The message.</param>
 /// <param name="signature">Its signature.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SignedWord(int from, BlockMessage message, ReadOnlyMemory<byte> signature)
+internal sealed class SignedWord(int from, BlockMessage message, ReadOnlyMemory<byte> signature)
 {
     private const string Domain = "ledger-word";
 

@@ -8,8 +8,7 @@ using BigInteger = Org.BouncyCastle.Math.BigInteger;
 namespace DemoFl.Ledger;
 
 /// <summary>Client side of an RSA blind signature: blinds a message and unblinds the response.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlindRequest
+internal sealed class BlindRequest
 {
     private const int SaltBytes = 48;
 

@@ -6,8 +6,7 @@ using BigInteger = Org.BouncyCastle.Math.BigInteger;
 namespace DemoFl.Ledger;
 
 /// <summary>RSA blind signer (RFC 9474, RSABSSA-SHA384-PSS-Deterministic) with a 2,048-bit key and exponent 65,537. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlindSigner
+internal sealed class BlindSigner
 {
     /// <summary>Size of a public key and of a signature, in bytes.</summary>
     public const int Size = 256;

@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 /// <param name="Round">The issuer key that admitted it.</param>
 /// <param name="Key">Public key that verifies the contribution.</param>
 /// <param name="Token">The issuer key's signature of that public key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Pseudonym(RoundKey Round, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Token)
+internal sealed record Pseudonym(RoundKey Round, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Token)
 {
     /// <summary>Encoded size in bytes.</summary>
     public const int Size = RoundKey.Size + IdentityPublicKey.Size + BlindSigner.Size;

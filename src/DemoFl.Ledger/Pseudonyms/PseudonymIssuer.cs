@@ -67,8 +67,7 @@ internal sealed class PseudonymIssuer(Holder holder)
 /// <summary>An issuer's response to a pseudonym request.</summary>
 /// <param name="Key">Its key for the block.</param>
 /// <param name="Signature">The blind signature; empty if none was requested or it was refused.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PassAnswer(RoundKey Key, ReadOnlyMemory<byte> Signature)
+internal sealed record PassAnswer(RoundKey Key, ReadOnlyMemory<byte> Signature)
 {
     /// <summary>Canonical encoding.</summary>
     public byte[] ToBytes() => [.. Key.ToBytes(), .. Signature.Span];

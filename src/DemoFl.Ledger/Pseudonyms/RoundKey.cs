@@ -7,8 +7,7 @@ namespace DemoFl.Ledger;
 /// <param name="Issuer">The issuer's party index.</param>
 /// <param name="PublicKey">Public key of its <see cref="BlindSigner"/>.</param>
 /// <param name="Signature">Signature by the issuer's identity key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RoundKey(int Issuer, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Signature)
+internal sealed record RoundKey(int Issuer, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Signature)
 {
     private const string Domain = "ledger-round-key";
 

@@ -4,7 +4,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>Consensus mode of a ledger: how a proposer is chosen, and what proves that a block is committed.</summary>
-public abstract record WriterRule
+internal abstract record WriterRule
 {
     private const string TurnsName = "turns",
         WorkName = "work";

@@ -6,8 +6,7 @@ namespace DemoFl.Market;
 /// A model's features: the schema's columns, standardised with a coarse centre and scale so that gradient descent converges in all of them.
 /// Immutable.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelColumns
+internal sealed class ModelColumns
 {
     /// <summary>Maximum number of weights, including the intercept. A step's homomorphic cost is quadratic in it.</summary>
     public const int Most = 200;

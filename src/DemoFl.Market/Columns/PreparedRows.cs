@@ -4,8 +4,7 @@ namespace DemoFl.Market;
 /// <param name="Rows">Feature vectors, each with a leading 1 for the intercept.</param>
 /// <param name="Labels">Standardised targets.</param>
 /// <param name="LeftOut">Number of rows dropped for missing values.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PreparedRows(IReadOnlyList<double[]> Rows, IReadOnlyList<double> Labels, int LeftOut)
+internal sealed record PreparedRows(IReadOnlyList<double[]> Rows, IReadOnlyList<double> Labels, int LeftOut)
 {
     /// <summary>A random subsample, deterministic for a seed.</summary>
     public PreparedRows Sample(int count, int seed)

@@ -3,8 +3,7 @@ namespace DemoFl.Market;
 /// <summary>Centre and scale of a numeric column, coarsely rounded so as not to expose individual rows.</summary>
 /// <param name="Centre">A multiple of <paramref name="Spread"/>, near the mean.</param>
 /// <param name="Spread">1, 2 or 5 times a power of ten, near the standard deviation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Usual(double Centre, double Spread)
+internal readonly record struct Usual(double Centre, double Spread)
 {
     private static readonly double[] Steps = [1, 2, 5, 10];
 

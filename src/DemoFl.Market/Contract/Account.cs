@@ -3,8 +3,7 @@ using System.Globalization;
 namespace DemoFl.Market;
 
 /// <summary>An Ethereum account address, normalised to lower case.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Account
+internal readonly record struct Account
 {
     private const int Length = 42;
 

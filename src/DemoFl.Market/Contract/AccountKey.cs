@@ -7,8 +7,7 @@ using Nethereum.Signer;
 namespace DemoFl.Market;
 
 /// <summary>An account's Ethereum private key, which signs transactions and messages. Thread-safe; never printed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AccountKey
+internal sealed class AccountKey
 {
     private const int Bytes = 32,
         MostBytes = 200;

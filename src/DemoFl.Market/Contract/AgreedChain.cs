@@ -4,15 +4,13 @@ using System.Text;
 namespace DemoFl.Market;
 
 /// <summary>Appends an entry to a replicated log. Completes once it is committed and applied locally.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate Task AppendLine(ReadOnlyMemory<byte> line, CancellationToken stop);
+internal delegate Task AppendLine(ReadOnlyMemory<byte> line, CancellationToken stop);
 
 /// <summary>
 /// A chain replicated among institutions. Each transaction is a log entry that all replicas apply in the same order, so balances agree and
 /// no single replica can alter them. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgreedChain(TimeProvider clock, AppendLine append) : IOwnChain, IDisposable
+internal sealed class AgreedChain(TimeProvider clock, AppendLine append) : IOwnChain, IDisposable
 {
     private readonly LocalChain _chain = new(clock);
     private readonly Dictionary<string, TaskCompletionSource<Account?>> _waiting = [];

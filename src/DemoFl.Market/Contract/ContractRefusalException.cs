@@ -3,8 +3,7 @@ using System.Text;
 namespace DemoFl.Market;
 
 /// <summary>A transaction was rejected or reverted, and the contract's state is unchanged.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ContractRefusalException(string message) : Exception(message)
+internal sealed class ContractRefusalException(string message) : Exception(message)
 {
     /// <summary>Selector of Error(string), which is followed by offset, length and text.</summary>
     private static readonly byte[] Form = [0x08, 0xc3, 0x79, 0xa0];

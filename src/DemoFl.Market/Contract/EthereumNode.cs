@@ -15,8 +15,7 @@ namespace DemoFl.Market;
 /// <summary>Ethereum JSON-RPC client, for any node or for the <see cref="LocalChain"/> of a market's server. Thread-safe.</summary>
 /// <param name="web">The HTTP client.</param>
 /// <param name="address">The JSON-RPC endpoint.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EthereumNode(HttpClient web, Uri address) : IChain
+internal sealed class EthereumNode(HttpClient web, Uri address) : IChain
 {
     /// <summary>Polls without a receipt after which a transaction is broadcast again.</summary>
     private const int PollsPerBroadcast = 8;

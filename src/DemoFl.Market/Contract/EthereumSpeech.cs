@@ -7,8 +7,7 @@ namespace DemoFl.Market;
 /// <summary>
 /// JSON-RPC handler for an in-process chain. Implements the Ethereum methods that wallets and <see cref="EthereumNode"/> need. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EthereumSpeech(IChain chain)
+internal sealed class EthereumSpeech(IChain chain)
 {
     private const int MostRemembered = 100_000;
     private const int Refused = 3,

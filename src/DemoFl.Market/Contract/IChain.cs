@@ -3,8 +3,7 @@ using System.Numerics;
 namespace DemoFl.Market;
 
 /// <summary>An EVM chain, in process or on an Ethereum node. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IChain
+internal interface IChain
 {
     /// <summary>The chain ID, which prevents replay of transactions on other chains.</summary>
     Task<BigInteger> IdAsync(CancellationToken stop);
@@ -37,11 +36,9 @@ public interface IChain
 /// <param name="To">The contract; null to deploy one.</param>
 /// <param name="Data">Calldata, or the bytecode to deploy.</param>
 /// <param name="Money">Value transferred.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ChainCall(Account From, Account? To, ReadOnlyMemory<byte> Data, BigInteger Money);
+internal sealed record ChainCall(Account From, Account? To, ReadOnlyMemory<byte> Data, BigInteger Money);
 
 /// <summary>The price of a unit of gas.</summary>
 /// <param name="Most">Maximum fee per gas (EIP-1559).</param>
 /// <param name="Tip">Priority fee per gas.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct GasPrice(BigInteger Most, BigInteger Tip);
+internal readonly record struct GasPrice(BigInteger Most, BigInteger Tip);

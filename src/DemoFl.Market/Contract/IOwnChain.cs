@@ -3,8 +3,7 @@ using System.Numerics;
 namespace DemoFl.Market;
 
 /// <summary>A private chain run by the market itself, whose balances are only units of account.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IOwnChain : IChain
+internal interface IOwnChain : IChain
 {
     /// <summary>The first contract deployed; null if there is none yet.</summary>
     Account? FirstContract { get; }

@@ -9,8 +9,7 @@ namespace DemoFl.Market;
 /// In-process EVM, which runs contracts as Ethereum does without needing a node. Transactions are serial, free of fees, and journalled for
 /// replay after a restart.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LocalChain : IOwnChain, IDisposable
+internal sealed class LocalChain : IOwnChain, IDisposable
 {
     /// <summary>The conventional chain ID of development networks.</summary>
     public const int Id = 1337;

@@ -6,8 +6,7 @@ namespace DemoFl.Market;
 /// Client of the calls that both contracts have: stages, payouts, refunds and withdrawals. <c>ModelMarket.sol</c> documents each call.
 /// That contract identifies a market, and holds only the money of stored sales. Orders go to <see cref="ModelEscrow"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelMarket(IChain chain, Account contract)
+internal sealed class ModelMarket(IChain chain, Account contract)
 {
     /// <summary>State of an order in the contract.</summary>
     public enum Stage

@@ -5,8 +5,7 @@ using Nethereum.Model;
 namespace DemoFl.Market;
 
 /// <summary>An account with its key on a chain. Sends transactions one at a time. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Wallet(IChain chain, AccountKey key) : IDisposable
+internal sealed class Wallet(IChain chain, AccountKey key) : IDisposable
 {
     private const int Attempts = 3;
 

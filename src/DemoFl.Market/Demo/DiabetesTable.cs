@@ -6,8 +6,7 @@ namespace DemoFl.Market;
 /// The public diabetes dataset: 442 patients, ten baseline variables and disease progression after one year (Efron, Hastie, Johnstone and
 /// Tibshirani, "Least Angle Regression", 2004).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DiabetesTable
+internal static class DiabetesTable
 {
     /// <summary>The target column.</summary>
     public const string Target = "progression";

@@ -9,8 +9,7 @@ namespace DemoFl.Market;
 /// </summary>
 /// <param name="Numbers">The plaintexts.</param>
 /// <param name="Proof">Encryption randomness of the combined ciphertext.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Opening(IReadOnlyList<BigInteger> Numbers, BigInteger Proof)
+internal sealed record Opening(IReadOnlyList<BigInteger> Numbers, BigInteger Proof)
 {
     private const int FactorBytes = 16;
 

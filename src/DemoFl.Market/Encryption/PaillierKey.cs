@@ -7,8 +7,7 @@ using DemoFl.Storage;
 namespace DemoFl.Market;
 
 /// <summary>Paillier private key, which decrypts ciphertexts of <see cref="Public"/>. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PaillierKey
+internal sealed class PaillierKey
 {
     /// <summary>Default modulus length, for about 128-bit security.</summary>
     public const int UsualBits = 3072;

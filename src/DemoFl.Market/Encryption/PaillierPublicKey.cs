@@ -7,8 +7,7 @@ namespace DemoFl.Market;
 /// Paillier public key (Paillier 1999). Encryption is additively homomorphic: ciphertexts can be added, and multiplied by plaintext
 /// constants. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PaillierPublicKey
+internal sealed class PaillierPublicKey
 {
     /// <summary>Minimum modulus length.</summary>
     public const int MinBits = 2048;

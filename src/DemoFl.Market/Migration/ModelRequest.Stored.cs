@@ -1,7 +1,7 @@
 namespace DemoFl.Market;
 
 // A request is signed, so a stored one cannot be rewritten. These properties tell the rules under which it was made.
-public sealed partial record ModelRequest
+internal sealed partial record ModelRequest
 {
     /// <summary>
     /// Whether the minimum reward is split among the owners who take part, who may be fewer than <see cref="Owners"/>. A stored request

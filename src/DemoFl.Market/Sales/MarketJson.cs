@@ -21,12 +21,10 @@ namespace DemoFl.Market;
 [JsonSerializable(typeof(SealedModel))]
 [JsonSerializable(typeof(SaleProgress))]
 [JsonSerializable(typeof(BuyerMemory))]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class MarketJson : JsonSerializerContext;
+internal sealed partial class MarketJson : JsonSerializerContext;
 
 /// <summary>Serialises large integers as Base64.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NumberJson : JsonConverter<BigInteger>
+internal sealed class NumberJson : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
@@ -41,8 +39,7 @@ public sealed class NumberJson : JsonConverter<BigInteger>
 }
 
 /// <summary>Serialises amounts as decimal strings, since many JSON readers lack large integers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DecimalJson : JsonConverter<BigInteger>
+internal sealed class DecimalJson : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
@@ -59,8 +56,7 @@ public sealed class DecimalJson : JsonConverter<BigInteger>
 }
 
 /// <summary>Serialises accounts as addresses.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AccountJson : JsonConverter<Account>
+internal sealed class AccountJson : JsonConverter<Account>
 {
     /// <inheritdoc/>
     public override Account Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -6,8 +6,7 @@ using DemoFl.Tables;
 namespace DemoFl.Market;
 
 /// <summary>A buyer's specification of a model and its price. Owners consent to exactly this document.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial record ModelRequest
+internal sealed partial record ModelRequest
 {
     /// <summary>Minimum number of owners: two trainers and one validator.</summary>
     public const int FewestOwners = 3;

@@ -4,5 +4,4 @@ namespace DemoFl.Market;
 /// <param name="Model">Model index.</param>
 /// <param name="Input">Digest of the previous step's model.</param>
 /// <param name="Signature">EIP-191 signature.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ModelSignature(int Model, string Input, string Signature);
+internal sealed record ModelSignature(int Model, string Input, string Signature);

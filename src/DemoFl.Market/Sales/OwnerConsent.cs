@@ -12,8 +12,7 @@ namespace DemoFl.Market;
 /// <param name="RowSize">
 /// Eigenvalue bound that limits the step size (<see cref="RegressionOrder.RowSize"/>), to two significant digits.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnerConsent(
+internal sealed record OwnerConsent(
     ReadOnlyMemory<byte> Request,
     Account Owner,
     string Name,

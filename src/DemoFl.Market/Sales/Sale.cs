@@ -6,8 +6,7 @@ using System.Text.Json;
 namespace DemoFl.Market;
 
 /// <summary>Verified terms of a sale, with the values that every participant derives from them. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Sale
+internal sealed class Sale
 {
     /// <summary>Bound on the root mean square of standardised labels.</summary>
     internal const double LabelSize = 8;

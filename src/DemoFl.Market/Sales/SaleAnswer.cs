@@ -17,59 +17,46 @@ namespace DemoFl.Market;
 [JsonDerivedType(typeof(AttestAnswer), "attested")]
 [JsonDerivedType(typeof(DrawAnswer), "drawn")]
 [JsonDerivedType(typeof(DoneAnswer), "done")]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record SaleAnswer;
+internal abstract record SaleAnswer;
 
 /// <summary>The witness's signature on the next model.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AttestAnswer(ModelSignature Origin) : SaleAnswer;
+internal sealed record AttestAnswer(ModelSignature Origin) : SaleAnswer;
 
 /// <summary>An owner's secret for the draw of roles.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DrawAnswer(string Secret) : SaleAnswer;
+internal sealed record DrawAnswer(string Secret) : SaleAnswer;
 
 /// <summary>The participant is ready, has paid or has accepted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DoneAnswer : SaleAnswer;
+internal sealed record DoneAnswer : SaleAnswer;
 
 /// <summary>A trainer's encrypted contributions to the next models, by model index.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TrainAnswer(IReadOnlyDictionary<int, SealedModel> Models) : SaleAnswer;
+internal sealed record TrainAnswer(IReadOnlyDictionary<int, SealedModel> Models) : SaleAnswer;
 
 /// <summary>Masked, encrypted residuals. The buyer decrypts them only with the validator's signature.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ErrorsAnswer(IReadOnlyList<BigInteger> Values, string Signature) : SaleAnswer;
+internal sealed record ErrorsAnswer(IReadOnlyList<BigInteger> Values, string Signature) : SaleAnswer;
 
 /// <summary>Each validator's masked residuals, decrypted with a proof.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OpenAnswer(IReadOnlyList<Opening> Errors) : SaleAnswer;
+internal sealed record OpenAnswer(IReadOnlyList<Opening> Errors) : SaleAnswer;
 
 /// <summary>The encrypted correction term that unmasks a sum of squares, signed by the validator.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CompleteAnswer(BigInteger Missing, string Signature) : SaleAnswer;
+internal sealed record CompleteAnswer(BigInteger Missing, string Signature) : SaleAnswer;
 
 /// <summary>The sum of all validators' correction terms, decrypted with a proof.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SumAnswer(Opening Sum) : SaleAnswer;
+internal sealed record SumAnswer(Opening Sum) : SaleAnswer;
 
 /// <summary>Confirms the results. The buyer's signature proves this to others.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConfirmAnswer(string Signature) : SaleAnswer;
+internal sealed record ConfirmAnswer(string Signature) : SaleAnswer;
 
 /// <summary>The participant restarted during this evaluation, which must be repeated.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ForgottenAnswer : SaleAnswer;
+internal sealed record ForgottenAnswer : SaleAnswer;
 
 /// <summary>A refusal with its reason.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RefusalAnswer(string Reason) : SaleAnswer;
+internal sealed record RefusalAnswer(string Reason) : SaleAnswer;
 
 /// <summary>A sale's validation errors, in units of 1e-9 (<see cref="Sale.Whole"/>).</summary>
 /// <param name="First">The mean squared error of predicting the mean.</param>
 /// <param name="Last">The mean squared error of the checkpoint that is sold.</param>
 /// <param name="Others">Per trainer, the leave-one-out error.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Findings(long First, long Last, IReadOnlyList<long> Others)
+internal sealed record Findings(long First, long Last, IReadOnlyList<long> Others)
 {
     /// <summary>The message that the buyer signs.</summary>
     internal string TextFor(Sale sale) => $"findings {Convert.ToHexStringLower(sale.Hash.Span)} {First} {Last} {string.Join(' ', Others)}";

@@ -5,8 +5,7 @@ namespace DemoFl.Market;
 /// <summary>A buyer's durable state for one sale.</summary>
 /// <param name="Errors">Computed errors, keyed by "model step".</param>
 /// <param name="Looks">Number of evaluations decrypted so far.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BuyerMemory(IReadOnlyDictionary<string, long> Errors, int Looks)
+internal sealed record BuyerMemory(IReadOnlyDictionary<string, long> Errors, int Looks)
 {
     /// <summary>The initial state.</summary>
     public static BuyerMemory None { get; } = new(new Dictionary<string, long>(), 0);
@@ -16,8 +15,7 @@ public sealed record BuyerMemory(IReadOnlyDictionary<string, long> Errors, int L
 /// Buyer side of a sale: decrypts values that validators signed, computes the errors independently, and finally decrypts the model.
 /// Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, BuyerMemory memory, Action<BuyerMemory> keep)
+internal sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, BuyerMemory memory, Action<BuyerMemory> keep)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Evaluation> _evaluations = [];

@@ -4,8 +4,7 @@ using System.Security.Cryptography;
 namespace DemoFl.Market;
 
 /// <summary>Transport to a sale's participants. An offline participant is asked again when it returns.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface ISaleParties
+internal interface ISaleParties
 {
     /// <summary>Sends a request and waits for the response.</summary>
     Task<SaleAnswer> AskAsync(Account who, SaleQuestion question, CancellationToken stop);
@@ -15,8 +14,7 @@ public interface ISaleParties
 /// Aggregator side of a sale: sums the trainers' updates, runs evaluations and reports the errors for the contract. It sees only
 /// ciphertexts, masked residuals and the total error. Resumes after a restart.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress begun, Action<SaleProgress> keep)
+internal sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress begun, Action<SaleProgress> keep)
 {
     private const int CheckBytes = 8,
         MaxConcurrentEvaluations = 8;
@@ -236,5 +234,4 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
 }
 
 /// <summary>A sale cannot continue, and the buyer is refunded.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SaleFailedException(string message) : Exception(message);
+internal sealed class SaleFailedException(string message) : Exception(message);

@@ -5,8 +5,7 @@ namespace DemoFl.Market;
 /// <param name="Before">The previous step's models, for momentum.</param>
 /// <param name="Errors">Validation errors of the joint model so far.</param>
 /// <param name="Others">Leave-one-out errors computed so far, by model index.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SaleProgress(
+internal sealed record SaleProgress(
     IReadOnlyList<SealedModel> Models,
     IReadOnlyList<SealedModel> Before,
     IReadOnlyList<ErrorAt> Errors,
@@ -34,5 +33,4 @@ public sealed record SaleProgress(
 }
 
 /// <summary>The mean squared error after some steps, in units of 1e-9.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ErrorAt(int Steps, long Error);
+internal readonly record struct ErrorAt(int Steps, long Error);

@@ -6,8 +6,7 @@ namespace DemoFl.Market;
 /// <param name="Aggregator">The account that aggregates the owners' updates.</param>
 /// <param name="Trainers">Owners of the training data.</param>
 /// <param name="Validators">Owners of the validation data.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SaleTerms(
+internal sealed record SaleTerms(
     SignedText Request,
     IReadOnlyList<SignedText> Consents,
     Account Aggregator,

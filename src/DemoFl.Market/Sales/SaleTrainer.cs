@@ -1,8 +1,7 @@
 namespace DemoFl.Market;
 
 /// <summary>Trainer side of a sale: computes this owner's contribution to each model's next step.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SaleTrainer
+internal sealed class SaleTrainer
 {
     private readonly Dictionary<int, RegressionOwner> _models = [];
 

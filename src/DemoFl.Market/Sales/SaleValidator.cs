@@ -1,8 +1,7 @@
 namespace DemoFl.Market;
 
 /// <summary>Validator side of a sale: evaluates encrypted models on this owner's rows.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SaleValidator
+internal sealed class SaleValidator
 {
     private const int MaxEvaluations = 256;
 

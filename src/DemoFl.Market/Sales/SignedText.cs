@@ -8,8 +8,7 @@ namespace DemoFl.Market;
 /// <summary>A signed document. The exact text is kept, so the signature survives changes in serialisation.</summary>
 /// <param name="Text">JSON.</param>
 /// <param name="Signature">EIP-191 signature of the text.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignedText(string Text, string Signature)
+internal sealed record SignedText(string Text, string Signature)
 {
     private const int IdBytes = 8;
 

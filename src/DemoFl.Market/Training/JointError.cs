@@ -3,8 +3,7 @@ using System.Numerics;
 namespace DemoFl.Market;
 
 /// <summary>Mean squared error over all validators' rows, computed from masked residuals and correction terms.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JointError
+internal static class JointError
 {
     /// <summary>Sum of squared masked residuals, with the low bits dropped.</summary>
     internal static BigInteger Squares(IReadOnlyList<BigInteger> opened, int dropped) =>

@@ -3,8 +3,7 @@ using System.Numerics;
 namespace DemoFl.Market;
 
 /// <summary>A validator's residuals for one model, and the masks that hide them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MaskedErrors
+internal sealed class MaskedErrors
 {
     private readonly PaillierPublicKey _key;
     private readonly BigInteger[] _masks;

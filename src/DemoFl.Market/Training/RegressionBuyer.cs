@@ -3,8 +3,7 @@ using System.Numerics;
 namespace DemoFl.Market;
 
 /// <summary>The buyer in encrypted linear regression, who alone can decrypt the model.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RegressionBuyer(PaillierKey key, RegressionOrder order)
+internal sealed class RegressionBuyer(PaillierKey key, RegressionOrder order)
 {
     /// <summary>Encrypts the initial weights.</summary>
     /// <exception cref="ArgumentException">The training parameters are infeasible.</exception>

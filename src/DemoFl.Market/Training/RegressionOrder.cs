@@ -11,8 +11,7 @@ namespace DemoFl.Market;
 /// <param name="StepLength">Learning rate.</param>
 /// <param name="RowSize">Upper bound on the largest eigenvalue of any owner's X'X/n, for example the mean squared row norm.</param>
 /// <param name="LabelSize">Upper bound on the root mean square of the labels.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RegressionOrder(int Columns, int Steps, double StepLength, double RowSize, double LabelSize)
+internal sealed record RegressionOrder(int Columns, int Steps, double StepLength, double RowSize, double LabelSize)
 {
     /// <summary>Fractional bits that each step adds to the weights, since ciphertexts can only be multiplied by integers.</summary>
     internal const int FactorBits = 29;

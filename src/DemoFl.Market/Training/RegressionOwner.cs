@@ -7,8 +7,7 @@ namespace DemoFl.Market;
 /// A trainer in encrypted linear regression, which neither sees the model nor shows its rows. With A = X'X/n and b = X'y/n, a gradient step
 /// maps w to (I - rate A) w + rate b. This is affine in w, so additive homomorphism suffices.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RegressionOwner
+internal sealed class RegressionOwner
 {
     private readonly PaillierPublicKey _key;
     private readonly RegressionOrder _order;

@@ -7,8 +7,7 @@ namespace DemoFl.Market;
 /// A validator of an encrypted model. It sends residuals under masks that only it knows, then derives an encrypted correction term from the
 /// masked values. Neither buyer nor validator learns a residual; together they reveal only the sum of squares.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RegressionValidator
+internal sealed class RegressionValidator
 {
     private readonly PaillierPublicKey _key;
     private readonly RegressionOrder _order;

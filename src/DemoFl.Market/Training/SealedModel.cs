@@ -5,8 +5,7 @@ namespace DemoFl.Market;
 /// <summary>Model weights encrypted under the buyer's key.</summary>
 /// <param name="Steps">Number of completed steps.</param>
 /// <param name="Weights">One ciphertext per column.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
+internal sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
 {
     /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null until it is signed.</summary>
     public ModelSignature? Origin { get; init; }

@@ -1,5 +1,4 @@
 namespace DemoFl.Marketplace;
 
 /// <summary>The market's server is temporarily unreachable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MarketAwayException(string message, Exception? inner = null) : Exception(message, inner);
+internal sealed class MarketAwayException(string message, Exception? inner = null) : Exception(message, inner);

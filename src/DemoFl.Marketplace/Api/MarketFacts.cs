@@ -7,8 +7,7 @@ namespace DemoFl.Marketplace;
 /// <param name="Contract">Address of the contract that identifies the market.</param>
 /// <param name="Aggregator">The account that aggregates the owners' updates.</param>
 /// <param name="Ethereum">URL of a public Ethereum node; null if members reach the chain through the market's server.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum)
+internal sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum)
 {
     /// <summary>The server's <see cref="Wire.VersionHeader"/>; null if it states none.</summary>
     public string? ProtocolVersion { get; init; }
@@ -25,8 +24,7 @@ public sealed record MarketFacts(string Name, Account Contract, Account Aggregat
 
 /// <summary>A member's public profile.</summary>
 /// <param name="Name">Self-declared display name.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberFacts(string Name)
+internal sealed record MemberFacts(string Name)
 {
     /// <summary>An invitation code, for the first contact with a market that has a roster. It is not stored or published.</summary>
     public string? Invitation { get; init; }
@@ -43,8 +41,7 @@ public sealed record MemberFacts(string Name)
 /// <param name="Schema">The schema as JSON.</param>
 /// <param name="Usual">Coarse centre and scale of numeric columns.</param>
 /// <param name="Rows">Row count, to two significant digits.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SharedTable(
+internal sealed record SharedTable(
     string Id,
     Account Owner,
     string OwnerName,

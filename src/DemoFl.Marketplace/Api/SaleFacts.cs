@@ -6,8 +6,7 @@ namespace DemoFl.Marketplace;
 
 /// <summary>Lifecycle stage of a sale.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<SaleStage>))]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SaleStage
+internal enum SaleStage
 {
     /// <summary>Collecting the owners' consents.</summary>
     Asking,
@@ -29,8 +28,7 @@ public enum SaleStage
 }
 
 /// <summary>Public state of a sale.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SaleFacts
+internal sealed record SaleFacts
 {
     /// <summary>The sale's ID.</summary>
     public required string Id { get; init; }
@@ -83,29 +81,24 @@ public sealed record SaleFacts
 /// <param name="Owner">The owner's account.</param>
 /// <param name="Reason">A sentence that names the owner.</param>
 /// <param name="MayReturn">Whether the owner was only offline, and may consent again.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
+internal sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
 
 /// <summary>Sales that changed.</summary>
 /// <param name="Version">The version to pass to the next poll.</param>
 /// <param name="Sales">The sales.</param>
 /// <param name="Started">The server's initial version. A change means that it restarted and lost its dataset listings.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SalesNews(long Version, IReadOnlyList<SaleFacts> Sales, long Started);
+internal sealed record SalesNews(long Version, IReadOnlyList<SaleFacts> Sales, long Started);
 
 /// <summary>An order that a buyer has placed with the contract.</summary>
 /// <param name="Terms">The <see cref="SaleTerms"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OrderedSale(string Terms);
+internal sealed record OrderedSale(string Terms);
 
 /// <summary>A pending request to a member.</summary>
 /// <param name="Id">The ID under which to respond.</param>
 /// <param name="Sale">The sale.</param>
 /// <param name="Question">The request.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AskedQuestion(string Id, string Sale, SaleQuestion Question);
+internal sealed record AskedQuestion(string Id, string Sale, SaleQuestion Question);
 
 /// <summary>Body of an error response.</summary>
 /// <param name="Error">Readable error message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Complaint(string Error);
+internal sealed record Complaint(string Error);

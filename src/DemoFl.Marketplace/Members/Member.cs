@@ -9,8 +9,7 @@ namespace DemoFl.Marketplace.Members;
 /// A market member, which shares datasets, buys models, or both. Rows and keys stay in its folder. It makes only outbound connections, so
 /// it works behind a firewall. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Member : IAsyncDisposable
+internal sealed class Member : IAsyncDisposable
 {
     private readonly MemberContext _links;
     private readonly TimeProvider _clock;

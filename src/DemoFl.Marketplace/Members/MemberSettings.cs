@@ -4,8 +4,7 @@ namespace DemoFl.Marketplace;
 /// <param name="Name">Display name.</param>
 /// <param name="Folder">Folder for datasets, keys and models.</param>
 /// <param name="Market">The market's server.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberSettings(string Name, string Folder, Uri Market)
+internal sealed record MemberSettings(string Name, string Folder, Uri Market)
 {
     /// <summary>The member's own Ethereum node; null to use the one that the market publishes or relays.</summary>
     public Uri? Ethereum { get; init; }

@@ -15,8 +15,7 @@ namespace DemoFl.Marketplace;
 /// <param name="Rows">Row count.</param>
 /// <param name="Salt">Salt of the data commitments.</param>
 /// <param name="Rules">The owner's policy.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnTable(
+internal sealed record OwnTable(
     string Id,
     string Name,
     string Schema,

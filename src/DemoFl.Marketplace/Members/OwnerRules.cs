@@ -5,8 +5,7 @@ using DemoFl.Market;
 namespace DemoFl.Marketplace;
 
 /// <summary>An owner's policy for a dataset, applied to every request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record OwnerRules
+internal sealed record OwnerRules
 {
     /// <summary>The least pay for a completed training, in either role.</summary>
     [JsonConverter(typeof(DecimalJson))]

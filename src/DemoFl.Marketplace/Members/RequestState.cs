@@ -1,8 +1,7 @@
 namespace DemoFl.Marketplace.Members;
 
 /// <summary>State of a request from an owner's point of view.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RequestState
+internal enum RequestState
 {
     /// <summary>No dataset of this owner has the requested columns.</summary>
     Waiting,

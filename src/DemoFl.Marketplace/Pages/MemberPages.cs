@@ -14,8 +14,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Marketplace.Pages;
 
 /// <summary>A member's web pages and its REST interface, on the machine where its rows and keys are.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberPages : IAsyncDisposable
+internal sealed class MemberPages : IAsyncDisposable
 {
     private const int CodeLength = 10,
         PasswordLength = 10,

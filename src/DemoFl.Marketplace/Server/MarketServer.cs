@@ -7,8 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Marketplace.Desk;
 
 /// <summary>The market's server. Members connect to it; its only outbound connection is to an optional Ethereum node.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MarketServer : IAsyncDisposable
+internal sealed class MarketServer : IAsyncDisposable
 {
     private readonly WebApplication _web;
     private readonly MarketService _service;

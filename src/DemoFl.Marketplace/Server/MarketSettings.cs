@@ -6,8 +6,7 @@ using DemoFl.Market;
 namespace DemoFl.Marketplace;
 
 /// <summary>Settings of a market's server.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MarketSettings
+internal sealed record MarketSettings
 {
     /// <summary>Display name.</summary>
     public string Name { get; init; } = "market";

@@ -12,8 +12,7 @@ namespace DemoFl.Mesh.Consensus;
 /// <param name="folder">This institution's.</param>
 /// <param name="models">Where a round's model is safe before its commit is proposed.</param>
 /// <param name="agree">Proposes, and is done when it is agreed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<Agreement, Task> agree) : IDurableRun
+internal sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<Agreement, Task> agree) : IDurableRun
 {
     public RunId Run => run;
 

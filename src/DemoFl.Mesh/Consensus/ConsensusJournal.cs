@@ -14,8 +14,7 @@ namespace DemoFl.Mesh.Consensus;
 /// Without the file it begins anew, on another disk as far as the others
 /// are concerned, and does not count until they have admitted it.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ConsensusJournal : IDisposable
+internal sealed class ConsensusJournal : IDisposable
 {
     /// <summary>A longer journal is written anew: 1 MiB, which takes some thousand rounds.</summary>
     public const long DefaultBytes = 1024 * 1024;

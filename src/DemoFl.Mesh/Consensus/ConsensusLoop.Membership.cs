@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 namespace DemoFl.Mesh.Consensus;
 
 // The loop's part in a membership change. Only a cluster of servers has one.
-public sealed partial class ConsensusLoop
+internal sealed partial class ConsensusLoop
 {
     private volatile LoggedMembership _membership = LoggedMembership.Of(progress, rules.Self);
 

@@ -7,8 +7,7 @@ namespace DemoFl.Mesh.Consensus;
 /// The one mailbox and the one loop around an institution's consensus. Whatever the machine wants saved is on the disk before anything that follows it; and it sees
 /// no round's commit whose model is not safe here, because to answer would be to say that it is.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ConsensusLoop(
+internal sealed partial class ConsensusLoop(
     ConsensusRules rules, ConsensusProgress progress, ConsensusJournal journal, PeerNetwork others, IAgreedFiles? files, TimeProvider clock)
 {
     private const int MailCapacity = 16_384;

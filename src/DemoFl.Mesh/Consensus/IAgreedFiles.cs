@@ -6,8 +6,7 @@ namespace DemoFl.Mesh.Consensus;
 /// Files that log entries refer to, such as models. A member acknowledges an entry only with its files on disk. Called from the consensus
 /// loop; must return quickly.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IAgreedFiles
+internal interface IAgreedFiles
 {
     /// <summary>Whether all files of these entries are stored durably here.</summary>
     bool Has(ImmutableArray<LogEntry> entries);

@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Mesh.Consensus;
 
 /// <summary>What an institution makes of the agreement of all. Called from the consensus loop, one call at a time; must return quickly.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IAgreementListener
+internal interface IAgreementListener
 {
     /// <summary>What an earlier process of this institution knew to be agreed; the first call.</summary>
     void Recall(ConsensusSnapshot state);

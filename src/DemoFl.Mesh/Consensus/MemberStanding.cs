@@ -6,5 +6,4 @@ namespace DemoFl.Mesh.Consensus;
 /// </param>
 /// <param name="Counts">Whether it is a voting member.</param>
 /// <param name="Agreed">Index of its last applied entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberStanding(NodeId? Coordinator, bool Counts, long Agreed);
+internal sealed record MemberStanding(NodeId? Coordinator, bool Counts, long Agreed);

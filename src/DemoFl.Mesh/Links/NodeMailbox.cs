@@ -5,8 +5,7 @@ using Grpc.Core;
 namespace DemoFl.Mesh.Links;
 
 /// <summary>Where the envelopes for this institution's node come in: its mailbox, while it has one. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeMailbox
+internal sealed class NodeMailbox
 {
     private Mailbox? _mailbox;
 

@@ -20,8 +20,7 @@ namespace DemoFl.Mesh.Links;
 /// <param name="beat">Between two beats.</param>
 /// <param name="clock">For the waits.</param>
 /// <param name="logger">Told why it breaks.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerLink(
+internal sealed class PeerLink(
     Peer peer, ServerConnection connection, Greeting greeting, Func<Standing> standing, Action<PeerLink> changed, TimeSpan beat, TimeProvider clock, ILogger logger) : IAsyncDisposable
 {
     /// <summary>Words that may wait; there is no room for more.</summary>

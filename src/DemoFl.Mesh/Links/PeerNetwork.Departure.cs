@@ -4,7 +4,7 @@ using DemoFl.V1;
 namespace DemoFl.Mesh.Links;
 
 // The end of a run: when a peer may leave without keeping another waiting.
-public sealed partial class PeerNetwork
+internal sealed partial class PeerNetwork
 {
     /// <summary>The time for the peers' acknowledgements, however short the stay.</summary>
     private static readonly TimeSpan AcknowledgementTime = TimeSpan.FromSeconds(2);

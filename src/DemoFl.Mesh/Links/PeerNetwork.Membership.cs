@@ -5,7 +5,7 @@ using DemoFl.V1;
 namespace DemoFl.Mesh.Links;
 
 // Peers that come and go. Only a cluster of servers changes its peers.
-public sealed partial class PeerNetwork
+internal sealed partial class PeerNetwork
 {
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<NodeId, ServerView?> _views = new();

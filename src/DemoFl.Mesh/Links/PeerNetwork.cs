@@ -9,8 +9,7 @@ namespace DemoFl.Mesh.Links;
 /// <summary>
 /// All ways from this institution to the others: directly, and where a way is cut, by way of one that both reach. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class PeerNetwork : IAsyncDisposable
+internal sealed partial class PeerNetwork : IAsyncDisposable
 {
     private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
 

@@ -5,5 +5,4 @@ namespace DemoFl.Mesh.Links;
 /// <param name="Agreed">Index of the peer's last applied entry.</param>
 /// <param name="Lacked">Replication lag in entries, measured against this member at the time of the report.</param>
 /// <param name="Counts">Whether the peer was a voting member.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PeerSign(TimeSpan Silence, long Agreed, long Lacked, bool Counts);
+internal readonly record struct PeerSign(TimeSpan Silence, long Agreed, long Lacked, bool Counts);

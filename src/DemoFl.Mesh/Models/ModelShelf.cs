@@ -7,8 +7,7 @@ namespace DemoFl.Mesh.Models;
 /// <c>moments/round-N.safetensors</c>. A model is here before its round is agreed on, which may never be. In memory are only those that somebody can still ask for: the
 /// last two that were agreed on, and what came after them. Other tasks than training keep <c>round-N.state</c>. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelShelf
+internal sealed class ModelShelf
 {
     /// <summary>The last two that were agreed on, and the one that may come.</summary>
     private const int RoundsInMemory = 3;

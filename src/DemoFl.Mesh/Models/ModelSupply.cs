@@ -15,8 +15,7 @@ namespace DemoFl.Mesh.Models;
 /// <param name="fatal">Told what makes it impossible to go on: a disk that takes nothing.</param>
 /// <param name="logger">Told what did not come.</param>
 /// <param name="stop">Gives up.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ModelSupply(ModelShelf shelf, PeerNetwork others, TaskCompletionSource<Exception> fatal, ILogger logger, CancellationToken stop) : IAgreedFiles
+internal sealed class ModelSupply(ModelShelf shelf, PeerNetwork others, TaskCompletionSource<Exception> fatal, ILogger logger, CancellationToken stop) : IAgreedFiles
 {
     private readonly Lock _gate = new();
     private readonly HashSet<Round> _underWay = [];

@@ -6,8 +6,7 @@ using DemoFl.Wire;
 namespace DemoFl.Mesh.Models;
 
 /// <summary>Fetches large content from peers by hash.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerFetch
+internal static class PeerFetch
 {
     /// <summary>Downloads content from a peer and verifies its hash.</summary>
     /// <param name="others">The peer connections.</param>

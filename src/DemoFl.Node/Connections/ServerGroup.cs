@@ -10,7 +10,7 @@ namespace DemoFl.Node.Connections;
 /// one causes no delay, and contacts no others. The nodes of a process share the probes. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never created, so there is nothing to dispose.")]
-public sealed class ServerGroup
+internal sealed class ServerGroup
 {
     /// <summary>Interval between probes of a node's current server.</summary>
     internal static readonly TimeSpan Pace = TimeSpan.FromSeconds(1.5);

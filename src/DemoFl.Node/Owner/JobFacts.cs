@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Node.Owner;
 
 /// <summary>What an owner's policy judges of a job or a round; null where it is not known.</summary>
-public sealed record JobFacts
+internal sealed record JobFacts
 {
     /// <summary>The model, as the job names it, without the layer that standardises columns; null where nothing is trained.</summary>
     public string? Model { get; init; }

@@ -11,7 +11,7 @@ namespace DemoFl.Node.Owner;
 /// A record is written before the answer is sent, without fsync. An owner could answer twice only by restoring a copy after every leader of
 /// that round lost power at that moment.
 /// </remarks>
-public sealed class OtherBooks : IDisposable
+internal sealed class OtherBooks : IDisposable
 {
     /// <summary>Maximum number of logs tracked; this node gives further owners no rollback detection.</summary>
     internal const int Most = 100_000;

@@ -6,7 +6,7 @@ namespace DemoFl.Node.Owner;
 /// The folder of one node name in which its owner's record and count of rounds lie, held by one process at a time. Files in it are for the
 /// owner alone (mode 0600).
 /// </summary>
-public sealed class OwnerFolder : IDisposable
+internal sealed class OwnerFolder : IDisposable
 {
     /// <summary>The folder of all names, beside the keys.</summary>
     public const string Root = "node-log";

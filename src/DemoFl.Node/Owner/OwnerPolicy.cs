@@ -7,7 +7,7 @@ namespace DemoFl.Node.Owner;
 /// <summary>
 /// What a node's owner accepts, as a policy file says it; null accepts anything. Immutable and pure: the same facts get the same answer.
 /// </summary>
-public sealed record OwnerPolicy
+internal sealed record OwnerPolicy
 {
     /// <summary>Ends a model that stands for all that begin so.</summary>
     public const char AnyEnding = '*';

@@ -4,7 +4,7 @@ namespace DemoFl.Node.Owner;
 /// The owner's own record of everything that ever left one node: what and to whom, how many bytes, and never the content. What matters is on the
 /// disk before it is sent; every other message is counted, and the counts are written down with the next line. Thread-safe.
 /// </summary>
-public sealed class OwnerRecord : IDisposable
+internal sealed class OwnerRecord : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly RecordChain _chain;

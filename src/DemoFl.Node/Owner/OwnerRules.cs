@@ -3,7 +3,7 @@ namespace DemoFl.Node.Owner;
 /// <summary>An owner's policy with the count of rounds that it needs: judges what a server asks of this node.</summary>
 /// <param name="Policy">What the owner accepts.</param>
 /// <param name="Budget">The rounds so far; required where the policy limits them.</param>
-public sealed record OwnerRules(OwnerPolicy Policy, RoundBudget? Budget = null)
+internal sealed record OwnerRules(OwnerPolicy Policy, RoundBudget? Budget = null)
 {
     /// <summary>
     /// What keeps this node from being a party of a round, or null. The owner reads all of it; the coordinator is told which settings, and not

@@ -4,5 +4,4 @@ namespace DemoFl.Node.Owner;
 /// <param name="Lines">Oldest first.</param>
 /// <param name="Problems">Where the chain does not hold, each with file and line; none in a record that nobody changed.</param>
 /// <param name="TornBytes">Bytes of a last line that is not whole.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordContent(IReadOnlyList<RecordLine> Lines, IReadOnlyList<string> Problems, int TornBytes);
+internal sealed record RecordContent(IReadOnlyList<RecordLine> Lines, IReadOnlyList<string> Problems, int TornBytes);

@@ -4,8 +4,7 @@ namespace DemoFl.Node.Owner;
 /// What a node's owner would want written down cannot be: the disk is full or read-only, or another process has the folder. What was to be
 /// recorded must not be sent. The text says what and what to do.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RecordException : IOException
+internal sealed class RecordException : IOException
 {
     /// <inheritdoc/>
     public RecordException(string message)

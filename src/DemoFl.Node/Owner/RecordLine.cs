@@ -15,8 +15,7 @@ namespace DemoFl.Node.Owner;
 /// <param name="Fields">The whole object.</param>
 /// <param name="Previous">SHA-256 of the line before.</param>
 /// <param name="Hash">SHA-256 of this line's bytes, without the line break.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordLine(long Number, DateTimeOffset At, string Event, JsonObject Fields, Hash256 Previous, Hash256 Hash)
+internal sealed record RecordLine(long Number, DateTimeOffset At, string Event, JsonObject Fields, Hash256 Previous, Hash256 Hash)
 {
     /// <summary>Reads a line; null for what is none.</summary>
     public static RecordLine? Parse(ReadOnlySpan<byte> bytes)

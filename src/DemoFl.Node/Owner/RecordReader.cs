@@ -6,8 +6,7 @@ namespace DemoFl.Node.Owner;
 /// Reads a record, also while a node writes it, and checks its chain: every line as it was written, in its order, none missing between the first
 /// and the last. Lines cut off at the end leave no trace; keep the last line's hash elsewhere to see them.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RecordReader
+internal static class RecordReader
 {
     /// <summary>The whole record; lines that are damaged are left out and named.</summary>
     /// <exception cref="IOException">A file cannot be read.</exception>

@@ -8,7 +8,7 @@ namespace DemoFl.Node.Owner;
 /// Counts the rounds for which a vector of this node's left it, over all runs and processes, in all and by day (UTC). Kept in a file of the
 /// node's folder. Thread-safe.
 /// </summary>
-public sealed class RoundBudget
+internal sealed class RoundBudget
 {
     private const string FileName = "rounds.json";
 

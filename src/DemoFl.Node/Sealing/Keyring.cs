@@ -3,8 +3,7 @@ using DemoFl.Identity;
 namespace DemoFl.Node.Sealing;
 
 /// <summary>A node's identity key, ephemeral key source and trust policy. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Keyring(string name, IdentityKey identity, ReadOnlyMemory<byte> certificate, ITrustPolicy trust, TimeProvider clock)
+internal sealed class Keyring(string name, IdentityKey identity, ReadOnlyMemory<byte> certificate, ITrustPolicy trust, TimeProvider clock)
     : IKeyring<PairKeys>
 {
     /// <inheritdoc/>

@@ -12,8 +12,7 @@ namespace DemoFl.Node.Sealing;
 /// <param name="keyring">The node's keys and trust policy.</param>
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="run">The run.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId run) : IDisposable
+internal sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId run) : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly ChannelBook<PairKeys> _channels = new(run, keyring.Id, incarnation, keyring);

@@ -17,7 +17,7 @@ namespace DemoFl.Node.Trainers;
 /// <param name="address">Where the trainer listens; nothing is sent yet.</param>
 /// <param name="logger">For what a trainer did not do.</param>
 /// <param name="clock">The system's without.</param>
-public sealed class ExternalTrainer(string party, TrainerAddress address, ILogger<ExternalTrainer> logger, TimeProvider? clock = null)
+internal sealed class ExternalTrainer(string party, TrainerAddress address, ILogger<ExternalTrainer> logger, TimeProvider? clock = null)
     : ITrainer, IValidator, IAnswersSubjects, IDisposable
 {
     /// <summary>How long a trainer may take to say what it is.</summary>

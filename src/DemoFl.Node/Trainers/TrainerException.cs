@@ -4,7 +4,7 @@ namespace DemoFl.Node;
 /// A trainer of the owner's did not deliver. The text may quote the trainer, which may quote the owner's data: it is for this node's log, and never
 /// for the server.
 /// </summary>
-public sealed class TrainerException : Exception
+internal sealed class TrainerException : Exception
 {
     /// <inheritdoc/>
     public TrainerException(string message)

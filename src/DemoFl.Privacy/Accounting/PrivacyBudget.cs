@@ -6,7 +6,7 @@ namespace DemoFl.Privacy;
 /// </summary>
 /// <param name="Epsilon">Above 0.</param>
 /// <param name="Delta">Above 0 and below 1.</param>
-public readonly record struct PrivacyBudget(double Epsilon, double Delta)
+internal readonly record struct PrivacyBudget(double Epsilon, double Delta)
 {
     /// <summary>The default lifetime budget of a dataset.</summary>
     public static PrivacyBudget Usual { get; } = new(10, 1e-5);

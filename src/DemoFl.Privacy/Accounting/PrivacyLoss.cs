@@ -5,7 +5,7 @@ namespace DemoFl.Privacy;
 /// outputs with and without a row, and adds up under composition. Exact for Gaussian noise; pure-epsilon mechanisms are composed as their
 /// worst case, and subsampled Gaussian ones numerically. Immutable.
 /// </summary>
-public sealed class PrivacyLoss
+internal sealed class PrivacyLoss
 {
     /// <summary>The discretisation interval. Losses are rounded up to it when different mechanisms are composed.</summary>
     private const double Step = 1.0 / 2048;

@@ -6,7 +6,7 @@ namespace DemoFl.Privacy;
 /// <param name="IsGaussian">True for the Gaussian mechanism, false for a pure-epsilon mechanism.</param>
 /// <param name="Parameter">The Gaussian standard deviation at L2 sensitivity 1, or otherwise epsilon.</param>
 /// <param name="Times">The number of releases, each with independent noise.</param>
-public readonly record struct PrivacySpending(bool IsGaussian, double Parameter, long Times)
+internal readonly record struct PrivacySpending(bool IsGaussian, double Parameter, long Times)
 {
     /// <summary>The Poisson sampling rate of a Gaussian release; null if it covers all rows.</summary>
     internal double? SampleRate { get; private init; }

@@ -4,8 +4,7 @@ namespace DemoFl.Privacy;
 /// A Rényi DP accountant (Mironov 2017), as in most other tools; slightly looser than <see cref="PrivacyLoss"/>. Its bound holds unchanged
 /// for <see cref="DiscreteGaussian"/> noise (Canonne, Kamath, Steinke 2020, theorem 4), so it serves as a cross-check.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RenyiLoss
+internal static class RenyiLoss
 {
     /// <summary>Orders from just above 1 to a million. Each gives a valid bound, and the tightest is used.</summary>
     private static readonly double[] Orders = [.. Enumerable.Range(-320, 961).Select(OrderAt)];

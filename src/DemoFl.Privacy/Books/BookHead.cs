@@ -11,7 +11,7 @@ namespace DemoFl.Privacy;
 /// <param name="Entries">The number of entries.</param>
 /// <param name="Mark">The last entry's random nonce, which distinguishes diverged copies.</param>
 /// <param name="Signature">ECDSA on P-256 with SHA-256, r || s.</param>
-public sealed record BookHead(ReadOnlyMemory<byte> Book, int Entries, ulong Mark, ReadOnlyMemory<byte> Signature)
+internal sealed record BookHead(ReadOnlyMemory<byte> Book, int Entries, ulong Mark, ReadOnlyMemory<byte> Signature)
 {
     /// <summary>The length of <see cref="Book"/>.</summary>
     public const int BookBytes = 91;

@@ -3,5 +3,4 @@ namespace DemoFl.Privacy;
 /// <summary>
 /// The disclosure log or privacy budget forbids an answer. The message gives the remedy and reveals nothing about the data.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BookRefusalException(string message) : Exception(message);
+internal sealed class BookRefusalException(string message) : Exception(message);

@@ -4,7 +4,7 @@ namespace DemoFl.Privacy;
 /// A sketch of a column for estimating how many rows have changed: row counts in <see cref="Buckets"/> buckets, by salted hash of the
 /// value. Its size is constant, and the counts do not depend on file format or row order. Not thread-safe.
 /// </summary>
-public sealed class ColumnVersion
+internal sealed class ColumnVersion
 {
     /// <summary>The number of hash buckets.</summary>
     public const int Buckets = 1 << BucketBits;

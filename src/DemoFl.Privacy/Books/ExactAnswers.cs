@@ -6,7 +6,7 @@ namespace DemoFl.Privacy;
 /// <param name="Group">Identifies the set of aggregated parties, including this one.</param>
 /// <param name="Least">The minimum row count m that applied.</param>
 /// <param name="Columns">Sketches of the columns read, by name.</param>
-public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictionary<string, ColumnVersion> Columns)
+internal sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictionary<string, ColumnVersion> Columns)
 {
     internal const string OtherGroup =
         "its dataset has answered exact sums together with other parties, and differencing would expose one party's data; "

@@ -3,8 +3,7 @@ using System.Runtime.CompilerServices;
 namespace DemoFl.Privacy;
 
 /// <summary>A bijective 64-bit mixing function (the SplitMix64 finaliser).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Mixing
+internal static class Mixing
 {
     /// <summary>Mixes a value. Distinct inputs give distinct outputs.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -5,7 +5,7 @@ using DemoFl.Storage;
 namespace DemoFl.Privacy;
 
 // Dry runs, and the entries of the protection levels. Refusals are BookRefusalExceptions.
-public sealed partial class OwnerBook
+internal sealed partial class OwnerBook
 {
     /// <summary>A log that has a key but records nothing, for a user who owns all parties' data.</summary>
     internal static OwnerBook Transient()

@@ -1,7 +1,7 @@
 namespace DemoFl.Privacy;
 
 // The use of projects. It is stored in the log itself, so that a rollback is detected exactly when one of the privacy budget is.
-public sealed partial class OwnerBook
+internal sealed partial class OwnerBook
 {
     /// <summary>A project's use so far.</summary>
     /// <exception cref="BookRefusalException">The log is a stale copy.</exception>

@@ -10,7 +10,7 @@ namespace DemoFl.Privacy;
 /// attacks, in which two aggregates are subtracted. Deleting the file while no node runs resets all protection. Safe across threads and
 /// processes.
 /// </summary>
-public sealed partial class OwnerBook
+internal sealed partial class OwnerBook
 {
     /// <summary>
     /// The maximum number of dataset versions or column sets with exact answers. After that, only recorded ones are answered.

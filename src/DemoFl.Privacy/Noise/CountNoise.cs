@@ -7,8 +7,7 @@ namespace DemoFl.Privacy;
 /// noise. Any change to a column redraws the noise of all its cells, which hides the ones that changed. Thread-safe.
 /// </summary>
 /// <param name="key">The owner's secret 32-byte key.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CountNoise(byte[] key)
+internal sealed class CountNoise(byte[] key)
 {
     /// <summary>The noise of one count.</summary>
     /// <param name="column">A digest of the column's contents.</param>

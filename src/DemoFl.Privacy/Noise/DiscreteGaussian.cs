@@ -5,8 +5,7 @@ namespace DemoFl.Privacy;
 /// avoids floating point, whose gaps and rounding can leak the true value (Mironov 2012).
 /// </summary>
 /// <param name="Deviation">The standard deviation, 1 to <see cref="MostDeviation"/>.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct DiscreteGaussian(uint Deviation)
+internal readonly record struct DiscreteGaussian(uint Deviation)
 {
     /// <summary>The maximum standard deviation.</summary>
     public const uint MostDeviation = 1u << 31;

@@ -6,8 +6,7 @@ namespace DemoFl.Privacy;
 /// </summary>
 /// <param name="Numerator">The numerator of epsilon; at least 1.</param>
 /// <param name="Denominator">The denominator of epsilon; at least 1.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct DiscreteLaplace(uint Numerator, uint Denominator)
+internal readonly record struct DiscreteLaplace(uint Numerator, uint Denominator)
 {
     /// <summary>Epsilon, as a number.</summary>
     public double Epsilon => (double)Numerator / Denominator;

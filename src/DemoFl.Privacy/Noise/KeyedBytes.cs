@@ -6,8 +6,7 @@ namespace DemoFl.Privacy;
 /// <summary>A pseudorandom byte stream determined by a key and a context: HMAC-SHA-256 in counter mode. Not thread-safe.</summary>
 /// <param name="key">32 random bytes.</param>
 /// <param name="place">The context, for domain separation.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class KeyedBytes(byte[] key, ReadOnlySpan<byte> place)
+internal sealed class KeyedBytes(byte[] key, ReadOnlySpan<byte> place)
 {
     private readonly byte[] _message = [.. place, 0, 0, 0, 0];
     private uint _blocks;

@@ -10,8 +10,7 @@ namespace DemoFl.Privacy;
 /// Fills a buffer with random bytes, such as <see cref="System.Security.Cryptography.RandomNumberGenerator.Fill"/>.
 /// </param>
 /// <param name="ahead">The buffer size in bytes. Reproducing a sequence requires the same size.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RandomDraws(Action<Span<byte>> fill, int ahead = 32)
+internal sealed class RandomDraws(Action<Span<byte>> fill, int ahead = 32)
 {
     private readonly byte[] _bytes = new byte[ahead];
     private int _used = ahead;

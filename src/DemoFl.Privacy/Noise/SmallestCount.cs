@@ -5,8 +5,7 @@ namespace DemoFl.Privacy;
 /// </summary>
 /// <param name="least">The minimum row count m behind any revealed exact value.</param>
 /// <param name="parties">The number of parties, each of which adds independent noise to every count.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SmallestCount(int least, int parties)
+internal sealed class SmallestCount(int least, int parties)
 {
     /// <summary>The default m.</summary>
     public const int Usual = 10;

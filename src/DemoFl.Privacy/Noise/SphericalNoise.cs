@@ -11,8 +11,7 @@ namespace DemoFl.Privacy;
 /// coarser public grid first.
 /// </remarks>
 /// <param name="Scale">Above 0.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SphericalNoise(double Scale)
+internal readonly record struct SphericalNoise(double Scale)
 {
     /// <summary>Adds a draw to a vector.</summary>
     /// <param name="vector">The vector to perturb in place.</param>

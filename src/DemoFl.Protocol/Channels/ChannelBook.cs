@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Limits on the key answers that a node accepts.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ChannelBook
+internal static class ChannelBook
 {
     /// <summary>Maximum key answers that a leader accepts per seat, including those of rejoining parties.</summary>
     public const int MaxAnswers = 4 * RoundSpec.MaxParticipants;
@@ -22,8 +21,7 @@ public static class ChannelBook
 /// <param name="self">This node.</param>
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="keyring">The node's keys and trust policy.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incarnation, IKeyring<TKeys> keyring) : IDisposable
+internal sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incarnation, IKeyring<TKeys> keyring) : IDisposable
     where TKeys : class, IChannelKeys
 {
     private readonly SlotChannels<TKeys> _slots = new();

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The cryptography that a host supplies to <see cref="ChannelBook{TKeys}"/>: keys, signatures and authentication.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IKeyring<TKeys>
+internal interface IKeyring<TKeys>
     where TKeys : class, IChannelKeys
 {
     /// <summary>This node's name, key and certificate.</summary>
@@ -29,8 +28,7 @@ public interface IKeyring<TKeys>
 }
 
 /// <summary>One side's ephemeral key in a key agreement. A leader's key serves many parties.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IHalfKey<out TKeys> : IDisposable
+internal interface IHalfKey<out TKeys> : IDisposable
     where TKeys : class, IChannelKeys
 {
     /// <summary>The ECDH public key.</summary>
@@ -49,8 +47,7 @@ public interface IHalfKey<out TKeys> : IDisposable
 }
 
 /// <summary>A channel's keys, ratcheted every round.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IChannelKeys : IDisposable
+internal interface IChannelKeys : IDisposable
 {
     /// <summary>The oldest round whose keys still exist.</summary>
     Round Oldest { get; }

@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// <param name="Peer">The node at the other end.</param>
 /// <param name="Seat">The leader's seat. Confirmation messages belong to the term in which it was taken.</param>
 /// <param name="PublicKey">The peer's identity key, authenticated at key agreement.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerChannel<TKeys>(TKeys Keys, NodeId Peer, Seat Seat, ReadOnlyMemory<byte> PublicKey)
+internal sealed record PeerChannel<TKeys>(TKeys Keys, NodeId Peer, Seat Seat, ReadOnlyMemory<byte> PublicKey)
     where TKeys : class, IChannelKeys
 {
     /// <summary>
@@ -48,6 +47,5 @@ internal static class PeerChannels
 /// <param name="Keys">The keys from which the mask seed is derived.</param>
 /// <param name="Seat">The leader's seat.</param>
 /// <param name="Context">The seed's derivation context; null if this leader receives the vector instead of a mask.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PairMask<TKeys>(TKeys Keys, Seat Seat, byte[]? Context)
+internal sealed record PairMask<TKeys>(TKeys Keys, Seat Seat, byte[]? Context)
     where TKeys : class, IChannelKeys;

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What institutions agree on (DESIGN section 8). Nothing is true before it is committed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record Agreement
+internal abstract record Agreement
 {
     private Agreement()
     {

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// Raft's number of an election and of whoever won it (Ongaro and Ousterhout 2014, section 5.1, where it is called a term). Grows without end, over all
 /// restarts; at most one institution wins each. A <see cref="Term"/> here is something else: the life of a leader set.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Ballot(ulong Value) : IComparable<Ballot>
+internal readonly record struct Ballot(ulong Value) : IComparable<Ballot>
 {
     /// <summary>The ballot after this one.</summary>
     public Ballot Next => new(checked(Value + 1));

@@ -10,12 +10,10 @@ namespace DemoFl.Protocol;
 /// Raft does without it and learns it anew after a restart. But a coordinator that has not learned it yet would ask for the models of rounds that
 /// were committed long ago, and where a minority is gone for good, it might never learn it.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogChange(long KeptUpTo, ImmutableArray<LogEntry> Appended, long Committed);
+internal sealed record LogChange(long KeptUpTo, ImmutableArray<LogEntry> Appended, long Committed);
 
 /// <summary>Why a proposal was not taken.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ProposalRefusal
+internal enum ProposalRefusal
 {
     /// <summary>Another institution coordinates, or none.</summary>
     NotCoordinator = 1,
@@ -25,8 +23,7 @@ public enum ProposalRefusal
 }
 
 /// <summary>Why a message was not looked at.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConsensusRefusal
+internal enum ConsensusRefusal
 {
     /// <summary>Its speaker is no member of the run.</summary>
     NotAMember = 1,
@@ -39,8 +36,7 @@ public enum ConsensusRefusal
 /// What an institution's consensus wants done, in order: an effect starts only when the ones before it are finished, so what is to be saved is durable
 /// before anything is sent, applied or claimed that depends on it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ConsensusEffect
+internal abstract record ConsensusEffect
 {
     private ConsensusEffect()
     {

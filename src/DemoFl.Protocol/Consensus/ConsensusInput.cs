@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What happens to an institution's consensus. The host has authenticated every speaker.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ConsensusInput
+internal abstract record ConsensusInput
 {
     private ConsensusInput()
     {

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 // Becoming the coordinator, and ceasing to be it.
-public sealed partial class ConsensusMachine
+internal sealed partial class ConsensusMachine
 {
     private void OnTick(TimeSpan now)
     {

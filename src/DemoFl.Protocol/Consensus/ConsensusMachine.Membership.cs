@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 // Membership change, one server at a time (Ongaro's thesis, chapter 4). Only a cluster of servers uses it.
-public sealed partial class ConsensusMachine
+internal sealed partial class ConsensusMachine
 {
     /// <summary>The latest configuration in the log, committed or not; null before the first.</summary>
     public Configuration? Configuration => _log.Configuration;

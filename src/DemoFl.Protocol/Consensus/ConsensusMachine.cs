@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// it no longer hears a majority (Ongaro's thesis 2014, sections 9.6 and 6.2). Members may crash and networks may do anything, but nobody
 /// lies. Sans-I/O: synchronous, single-threaded, deterministic in its inputs and its entropy.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ConsensusMachine
+internal sealed partial class ConsensusMachine
 {
     private readonly ConsensusRules _rules;
     private readonly Election _election;

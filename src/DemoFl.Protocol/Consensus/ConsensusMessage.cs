@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// authenticates who speaks.
 /// </summary>
 /// <param name="Ballot">The speaker's, or in asking for a pre-vote and granting it the one that would be campaigned in.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ConsensusMessage(Ballot Ballot)
+internal abstract record ConsensusMessage(Ballot Ballot)
 {
     /// <summary>The speaker's disk, which its machine adds to every message that it sends.</summary>
     public DiskId? Speaker { get; init; }

@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// <param name="Snapshot">As last saved by <see cref="ConsensusEffect.SaveSnapshot"/>.</param>
 /// <param name="Entries">The log behind the snapshot, without gaps.</param>
 /// <param name="Committed">The last <see cref="LogChange.Committed"/>. What lies in the snapshot is committed in any case.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsensusProgress(HardState State, ConsensusSnapshot Snapshot, ImmutableArray<LogEntry> Entries, long Committed = 0)
+internal sealed record ConsensusProgress(HardState State, ConsensusSnapshot Snapshot, ImmutableArray<LogEntry> Entries, long Committed = 0)
 {
     /// <summary>Nothing yet, on a disk without a number.</summary>
     public static readonly ConsensusProgress None = new(default, ConsensusSnapshot.Empty, []);

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What an institution is in the current ballot (figure 4; the second role is thesis section 9.6).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum ConsensusRole
+internal enum ConsensusRole
 {
     /// <summary>Answers, and waits for word from a coordinator.</summary>
     Follower = 1,

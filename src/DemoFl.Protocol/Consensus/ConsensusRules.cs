@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// <param name="Unacknowledged">Messages with entries that one follower has not answered, 1 to 256.</param>
 /// <param name="Uncommitted">Entries behind the last committed one; beyond them the coordinator refuses proposals, 1 to 65536.</param>
 /// <param name="LogEntries">Applied entries after which the log is compacted to half of them, 2 to 65536.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsensusLimits(int EntriesPerMessage = 64, int Unacknowledged = 8, int Uncommitted = 256, int LogEntries = 1024)
+internal sealed record ConsensusLimits(int EntriesPerMessage = 64, int Unacknowledged = 8, int Uncommitted = 256, int LogEntries = 1024)
 {
     /// <summary>A message with more is refused.</summary>
     public const int MaxEntriesPerMessage = 1024;
@@ -22,8 +21,7 @@ public sealed record ConsensusLimits(int EntriesPerMessage = 64, int Unacknowled
 }
 
 /// <summary>Who agrees, and how patiently. The same members at every institution, for the whole run.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsensusRules
+internal sealed record ConsensusRules
 {
     /// <summary>A majority of more would wait for too many.</summary>
     public const int MaxMembers = 31;

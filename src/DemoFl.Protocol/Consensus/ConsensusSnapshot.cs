@@ -10,8 +10,7 @@ namespace DemoFl.Protocol;
 /// <param name="CommittedRounds">How many rounds were committed.</param>
 /// <param name="Leaders">Seated last, or null when none ever were.</param>
 /// <param name="Round">Committed last, or null when none ever was.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ConsensusSnapshot(
+internal sealed record ConsensusSnapshot(
     LogPosition Last, Term LastTerm, Round LastRound, int CommittedRounds, LeaderSet? Leaders, Agreement.RoundCommitted? Round)
 {
     /// <summary>Nothing agreed yet.</summary>

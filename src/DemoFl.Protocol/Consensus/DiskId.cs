@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// acknowledgements are lost.
 /// </summary>
 /// <param name="Value">0 for a stored log without an id.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct DiskId(ulong Value)
+internal readonly record struct DiskId(ulong Value)
 {
     /// <summary>The disk of such a log, whose member is a voter.</summary>
     public static readonly DiskId Unnumbered;

@@ -6,8 +6,7 @@ namespace DemoFl.Protocol;
 /// <param name="Index">Counted from 1.</param>
 /// <param name="Ballot">Of the coordinator that proposed it.</param>
 /// <param name="Agreement">What is agreed once the entry is committed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LogEntry(long Index, Ballot Ballot, Agreement Agreement)
+internal sealed record LogEntry(long Index, Ballot Ballot, Agreement Agreement)
 {
     /// <summary>Where it stands.</summary>
     public LogPosition Position => new(Index, Ballot);

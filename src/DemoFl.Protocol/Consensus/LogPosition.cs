@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 /// <param name="Index">Counted from 1; 0 is the place before the first entry.</param>
 /// <param name="Ballot">In which the entry was proposed; 0 at index 0.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogPosition(long Index, Ballot Ballot)
+internal readonly record struct LogPosition(long Index, Ballot Ballot)
 {
     /// <summary>
     /// Whether a log that ends here is at least as up to date as one that ends at <paramref name="other"/>: the later last ballot, and of the same ballot

@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>Maps each voting member to its admitted disk. Has value equality.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MemberDisks : IEquatable<MemberDisks>
+internal sealed class MemberDisks : IEquatable<MemberDisks>
 {
     /// <summary>The empty map.</summary>
     public static readonly MemberDisks None = new([]);

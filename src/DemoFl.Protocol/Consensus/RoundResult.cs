@@ -8,7 +8,7 @@ namespace DemoFl.Protocol;
 /// <param name="NextClip">c of the next round that trains.</param>
 /// <param name="QuietRounds">Committed rounds in a row, up to this one, in which nothing was clipped at this c.</param>
 /// <param name="Judged">On held-out examples; null where the run does not wait for that.</param>
-public sealed record RoundResult(
+internal sealed record RoundResult(
     Hash256 Model, Hash256? Moments, int Parties, RoundTotals Totals, double NextClip, int QuietRounds, Judgement? Judged)
 {
     /// <summary>The state of averaging and evaluation; null in commits before version 0.3.</summary>

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// What is on an institution's disk, change by change: what <see cref="ConsensusEffect.Persist"/> and <see cref="ConsensusEffect.SaveSnapshot"/> make of it.
 /// For hosts that write and read it. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SavedConsensus(ConsensusProgress progress)
+internal sealed class SavedConsensus(ConsensusProgress progress)
 {
     private readonly List<LogEntry> _entries = [.. progress.Entries];
 

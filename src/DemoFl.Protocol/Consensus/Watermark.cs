@@ -7,5 +7,4 @@ namespace DemoFl.Protocol;
 /// <param name="Highest">The highest position on any disk. It binds every voter, because a new disk is admitted by a later entry.</param>
 /// <param name="Disk">The disk that the peer heard from last.</param>
 /// <param name="OnDisk">The highest position on that disk. It binds that disk even before its admission.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Watermark(LogPosition Highest, DiskId Disk, LogPosition OnDisk);
+internal sealed record Watermark(LogPosition Highest, DiskId Disk, LogPosition OnDisk);

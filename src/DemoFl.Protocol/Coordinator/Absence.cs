@@ -25,4 +25,4 @@ internal sealed class Absence
 /// <summary>The timeout and fallback for missing required parties.</summary>
 /// <param name="Patience">How long a required party may be absent.</param>
 /// <param name="Then">The run's end, or another question. A question is also used after too many aborted rounds with these parties.</param>
-public sealed record Abandonment(TimeSpan Patience, NextStep Then);
+internal sealed record Abandonment(TimeSpan Patience, NextStep Then);

@@ -5,7 +5,7 @@ namespace DemoFl.Protocol;
 /// Whether aborts by an <see cref="DeclineKind.Outage"/> are exempt from <see cref="CoordinatorRules.MaxConsecutiveAborts"/>, in a run
 /// without differential privacy, and whether rounds wait for the end of a reported outage. The host must then limit the wait.
 /// </param>
-public sealed record BackoffRules(bool WaitsForOutages)
+internal sealed record BackoffRules(bool WaitsForOutages)
 {
     /// <summary>The consecutive aborts that counted before the host suspended the run. Waiting must not raise the limit.</summary>
     public int EarlierAborts { get; init; }
@@ -17,7 +17,7 @@ public sealed record BackoffRules(bool WaitsForOutages)
 }
 
 /// <summary>The prospect that a party which declined a round takes part in a later one.</summary>
-public enum DeclineKind
+internal enum DeclineKind
 {
     /// <summary>Its owner's policy or its data rules the round out, so waiting does not help.</summary>
     Refusal,

@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// What a coordinator wants done, in order: an effect starts only when the ones before it are finished, so a
 /// <see cref="Journal"/> is durable before the sends behind it. Long work is answered by an input.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record CoordinatorEffect
+internal abstract record CoordinatorEffect
 {
     private CoordinatorEffect()
     {
@@ -62,8 +61,7 @@ public abstract record CoordinatorEffect
 }
 
 /// <summary>What the machine itself journals. Closings and commits are journaled by the host, with what it computed.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record JournalEntry
+internal abstract record JournalEntry
 {
     private JournalEntry()
     {
@@ -83,7 +81,7 @@ public abstract record JournalEntry
 }
 
 /// <summary>What an operator would want to see, as it happens.</summary>
-public abstract record CoordinatorEvent
+internal abstract record CoordinatorEvent
 {
     private CoordinatorEvent()
     {
@@ -266,7 +264,7 @@ public abstract record CoordinatorEvent
 }
 
 /// <summary>The stages of a round at the coordinator.</summary>
-public enum RoundStage
+internal enum RoundStage
 {
     /// <summary>Parties train and upload.</summary>
     Uploading,

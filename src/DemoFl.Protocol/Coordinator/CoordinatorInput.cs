@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What happens to a coordinator. The host has authenticated every node and verified every signature.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record CoordinatorInput
+internal abstract record CoordinatorInput
 {
     private CoordinatorInput()
     {

@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// runs rounds until enough are committed. Sans-I/O: synchronous, single-threaded, deterministic in its inputs. Watches the leaders, has a lost one's
 /// slot filled anew in the middle of a round, and hands slots on between rounds.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatorMachine
+internal sealed class CoordinatorMachine
 {
     /// <summary>The Python package recognises this reason, so it must not change.</summary>
     private const string StoppedOnRequest = "stopped on request";

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Where a coordinator stands between its rounds.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum CoordinatorPhase
+internal enum CoordinatorPhase
 {
     /// <summary>Waits for enough nodes.</summary>
     Gathering,

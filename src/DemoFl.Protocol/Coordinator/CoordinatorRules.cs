@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>How leaders come about (DESIGN section 7).</summary>
-public enum ElectionMode
+internal enum ElectionMode
 {
     /// <summary>DemoFL: the first N_l self-recommendations after a random wait.</summary>
     First = 1,
@@ -14,7 +14,7 @@ public enum ElectionMode
 }
 
 /// <summary>What becomes of a round that loses a leader (DESIGN section 7).</summary>
-public enum LossPolicy
+internal enum LossPolicy
 {
     /// <summary>The slot is filled anew and the parties reseal to its holder; at most one slot a round.</summary>
     Reseal = 1,
@@ -24,7 +24,7 @@ public enum LossPolicy
 }
 
 /// <summary>A run's response to a party that is lost or joins. Two sums that differ by one party reveal that party's part.</summary>
-public enum PartyLossPolicy
+internal enum PartyLossPolicy
 {
     /// <summary>The parties stay fixed: the run waits for a lost party, and leaves a newcomer out.</summary>
     Wait = 1,
@@ -39,7 +39,7 @@ public enum PartyLossPolicy
 /// <param name="OnLoss">What becomes of the round.</param>
 /// <param name="Tenure">Rounds after which the longest-serving slot is handed on; 0 for never.</param>
 /// <param name="LeadersIntersect">SOFL: the leaders exchange B_j among themselves, and the coordinator proposes nothing.</param>
-public sealed record LeaderCare(
+internal sealed record LeaderCare(
     TimeSpan Heartbeat, int MissedBeats = 3, LossPolicy OnLoss = LossPolicy.Reseal, int Tenure = 10, bool LeadersIntersect = false)
 {
     /// <summary>R: slots that may be filled anew in one round; each costs one tolerated corrupt leader (promise P4).</summary>
@@ -72,7 +72,7 @@ public sealed record LeaderCare(
 /// <param name="MaxConsecutiveAborts">After which the run fails.</param>
 /// <param name="Target">What ends the run before its last round, or null.</param>
 /// <param name="Standardize">Whether the columns' means and variances are found before training, by two rounds over everyone.</param>
-public sealed record CoordinatorRules(
+internal sealed record CoordinatorRules(
     RunId Run, int Leaders, ElectionMode Election, TimeSpan ElectionWindow, TimeSpan KeyDeadline, int MinimumNodes, double Fraction, int KMin,
     Layout Layout, EncodingRules Encoding, TrainingPlan Training, TimeSpan UploadDeadline, TimeSpan CloseDeadline, int Rounds,
     int MaxConsecutiveAborts = 20, StopTarget? Target = null, bool Standardize = false)
@@ -214,8 +214,7 @@ public sealed record CoordinatorRules(
 /// <summary>
 /// Where a run stands, from its journal: the highest numbers ever opened, how much is committed, what follows from that, and the round that was closing.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record CoordinatorProgress(
+internal sealed record CoordinatorProgress(
     Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null)
 {
     /// <summary>The last record of the run's parties, or null.</summary>
@@ -225,5 +224,4 @@ public sealed record CoordinatorProgress(
 /// <summary>
 /// A round whose closing record is durable and whose end is not: all leaders have signed its intersection, and those whose processes live still have their sums.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record UnfinishedRound(RoundOrder Spec, LeaderSet Leaders, Attempt Attempt, PartySet Intersection);
+internal sealed record UnfinishedRound(RoundOrder Spec, LeaderSet Leaders, Attempt Attempt, PartySet Intersection);

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// A read-only, live view of the coordinator's state machine for web pages, the audit log and tests. The host must exclude readers during a
 /// step.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CoordinatorView
+internal sealed class CoordinatorView
 {
     private readonly Membership _members;
     private readonly LeaderTerm _leaders;
@@ -46,8 +45,7 @@ public sealed class CoordinatorView
 /// <param name="In">Parties whose vectors are complete.</param>
 /// <param name="Resealed">Parties that have resealed to a new leader.</param>
 /// <param name="HalfIn">Time until half of the parties had uploaded; null until then.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RoundStanding(int In, int Resealed, TimeSpan? HalfIn);
+internal sealed record RoundStanding(int In, int Resealed, TimeSpan? HalfIn);
 
 /// <summary>A node's status at the coordinator.</summary>
 /// <param name="Keyed">It has keys with every leader of the term.</param>
@@ -56,16 +54,14 @@ public sealed record RoundStanding(int In, int Resealed, TimeSpan? HalfIn);
 /// <param name="Why">The reason it is excluded from the round.</param>
 /// <param name="Awaited">Whether the round awaits a message from it as a leader.</param>
 /// <param name="Silent">Whether it is a leader that misses heartbeats or that parties report as unresponsive.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeStanding(bool Keyed, Slot? Slot, NodePart Part, string? Why, bool Awaited, bool Silent)
+internal sealed record NodeStanding(bool Keyed, Slot? Slot, NodePart Part, string? Why, bool Awaited, bool Silent)
 {
     /// <summary>The category of <see cref="Why"/>; null if the node is not excluded.</summary>
     public OutCause? Cause { get; init; }
 }
 
 /// <summary>A node's state in a round.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum NodePart
+internal enum NodePart
 {
     /// <summary>Not selected.</summary>
     Idle,
@@ -81,7 +77,7 @@ public enum NodePart
 }
 
 /// <summary>The reason a selected node is not in the round's sum.</summary>
-public enum OutCause
+internal enum OutCause
 {
     /// <summary>It declined and gave its own reason.</summary>
     Declined,

@@ -3,7 +3,7 @@ namespace DemoFl.Protocol;
 /// <summary>A hard limit on a run's rounds, which counts aborted rounds too.</summary>
 /// <param name="Last">The last permitted round.</param>
 /// <param name="End">The outcome at the limit.</param>
-public sealed record Expiry(Round Last, NextStep.End End)
+internal sealed record Expiry(Round Last, NextStep.End End)
 {
     /// <summary>The step after a round: the planned one, unless the limit is reached.</summary>
     internal static NextStep After(Round round, NextStep next) =>

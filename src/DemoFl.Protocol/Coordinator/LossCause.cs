@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What a leader is lost by, for who counts: the reason beside it is for people.</summary>
-public enum LossCause
+internal enum LossCause
 {
     /// <summary>Its connection ended.</summary>
     Disconnected,

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>A run's next step after a commit. The host supplies it, because it depends on the aggregate.</summary>
-public abstract record NextStep
+internal abstract record NextStep
 {
     private NextStep() { }
 
@@ -19,7 +19,7 @@ public abstract record NextStep
 }
 
 /// <summary>A round request without its round number and party list.</summary>
-public abstract record Question
+internal abstract record Question
 {
     /// <summary>The parties that must all be in the sum; empty to sample from the available nodes.</summary>
     public ImmutableArray<NodeId> Exactly { get; init; } = [];

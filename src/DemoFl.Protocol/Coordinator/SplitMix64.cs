@@ -3,8 +3,7 @@ namespace DemoFl.Protocol;
 /// <summary>
 /// A small seeded generator (Steele, Lea and Flood 2014) for choices that must be reproducible. Never for secrets.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SplitMix64(ulong seed)
+internal sealed class SplitMix64(ulong seed)
 {
     private ulong _state = seed;
 

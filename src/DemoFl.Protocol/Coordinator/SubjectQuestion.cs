@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>Asks every party for a ring vector, which is summed without further encoding.</summary>
-public sealed record SubjectQuestion(SubjectTerms Terms) : Question
+internal sealed record SubjectQuestion(SubjectTerms Terms) : Question
 {
     /// <summary>Whether every selected party must be in the sum, even without a fixed party list.</summary>
     public bool TakesAll { get; init; }

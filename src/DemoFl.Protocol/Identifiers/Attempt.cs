@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>One try at closing a round; the first is 1.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Attempt(int Number)
+internal readonly record struct Attempt(int Number)
 {
     /// <summary>The first attempt of every round.</summary>
     public static readonly Attempt First = new(1);

@@ -6,8 +6,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 /// <param name="Number">From 1, without gaps.</param>
 /// <param name="Hash">SHA-256 of the line's bytes, without the line break.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ChainLink(long Number, Hash256 Hash)
+internal readonly record struct ChainLink(long Number, Hash256 Hash)
 {
     /// <summary>The place of the line that is written behind this one.</summary>
     /// <param name="line">Its bytes, without the line break.</param>

@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 namespace DemoFl.Protocol;
 
 /// <summary>A SHA-256 value: 32 bytes, compared as bytes (unsigned, most significant first).</summary>
-public readonly record struct Hash256 : IComparable<Hash256>
+internal readonly record struct Hash256 : IComparable<Hash256>
 {
     /// <summary>The length in bytes.</summary>
     public const int Size = 32;

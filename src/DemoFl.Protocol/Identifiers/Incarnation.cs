@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>128 random bits that identify one start of a node. Nodes that share a value hold at most one leader's slot.</summary>
-public readonly record struct Incarnation(UInt128 Value)
+internal readonly record struct Incarnation(UInt128 Value)
 {
     private readonly Bits128 _value = Value;
 

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>One global model step. Every opening takes a new number, committed or not.</summary>
-public readonly record struct Round(ulong Value) : IComparable<Round>
+internal readonly record struct Round(ulong Value) : IComparable<Round>
 {
     /// <summary>The round after this one.</summary>
     public Round Next => new(checked(Value + 1));

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>One run of one federation: 128 random bits chosen when its journal is created.</summary>
-public readonly record struct RunId(UInt128 Value)
+internal readonly record struct RunId(UInt128 Value)
 {
     private readonly Bits128 _value = Value;
 

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The life of one leader set. Grows by one at each change of the set and never decreases.</summary>
-public readonly record struct Term(ulong Value) : IComparable<Term>
+internal readonly record struct Term(ulong Value) : IComparable<Term>
 {
     /// <summary>The term after this one.</summary>
     public Term Next => new(checked(Value + 1));

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>An action that an <see cref="IBlockMachine"/> asks its host to perform.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record BlockEffect
+internal abstract record BlockEffect
 {
     private BlockEffect() { }
 

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>An input from the host to its <see cref="IBlockMachine"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record BlockInput
+internal abstract record BlockInput
 {
     private BlockInput() { }
 

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// <param name="Previous">Hash of the parent block; the genesis hash for the first block.</param>
 /// <param name="Height">Height of the block being decided.</param>
 /// <param name="Attempt">The Tendermint round, from 0. The proposer changes with each.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record BlockMessage(Hash256 Previous, long Height, int Attempt)
+internal abstract record BlockMessage(Hash256 Previous, long Height, int Attempt)
 {
     /// <summary>Announces the sender's height and attempt.</summary>
     public sealed record Standing(Hash256 Previous, long Height, int Attempt) : BlockMessage(Previous, Height, Attempt);
@@ -39,8 +38,7 @@ public abstract record BlockMessage(Hash256 Previous, long Height, int Attempt)
 }
 
 /// <summary>The two voting steps of a Tendermint round.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum VoteStep
+internal enum VoteStep
 {
     /// <summary>The voter considers the block valid.</summary>
     Prevote = 1,

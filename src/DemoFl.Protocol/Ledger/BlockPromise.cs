@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// <summary>A party's persistent voting state for the next block. Prevents double voting after a restart.</summary>
 /// <param name="Height">The block's height.</param>
 /// <param name="Attempt">The last attempt in which it sent a message.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockPromise(long Height, int Attempt)
+internal sealed record BlockPromise(long Height, int Attempt)
 {
     /// <summary>Its messages of this attempt and the previous one, for retransmission.</summary>
     public ImmutableArray<BlockMessage> Words { get; init; } = [];
@@ -22,9 +21,7 @@ public sealed record BlockPromise(long Height, int Attempt)
 }
 
 /// <summary>A vote and its sender.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SaidVote(int From, BlockMessage.Vote Vote);
+internal sealed record SaidVote(int From, BlockMessage.Vote Vote);
 
 /// <summary>A block and an attempt in which it had a quorum.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct BlockChoice(Hash256 Block, int Attempt);
+internal readonly record struct BlockChoice(Hash256 Block, int Attempt);

@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// <param name="Holders">Number of parties, n.</param>
 /// <param name="Patience">Base timeout for the remaining vectors (at the proposer) and votes; grows with each attempt.</param>
 /// <param name="Beat">Retransmission interval.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record BlockRules(int Self, int Holders, TimeSpan Patience, TimeSpan Beat)
+internal sealed record BlockRules(int Self, int Holders, TimeSpan Patience, TimeSpan Beat)
 {
     /// <summary>Vectors of a complete block, if some parties have no data; null for one per party.</summary>
     public int? AllVectors { get; init; }

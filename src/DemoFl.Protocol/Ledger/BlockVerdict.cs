@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The result of validating a block by recomputation.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum BlockVerdict
+internal enum BlockVerdict
 {
     /// <summary>Valid: the result follows from the block's vectors.</summary>
     Right = 1,

@@ -5,8 +5,7 @@ namespace DemoFl.Protocol;
 /// parties that are Byzantine or lost their state stay within the bound of <see cref="BlockRules.QuorumOf"/>. Live while a quorum is
 /// connected.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlockVoting : IBlockMachine
+internal sealed class BlockVoting : IBlockMachine
 {
     /// <summary>Messages buffered per party for the height after the current one.</summary>
     private const int EarlyWords = 4;

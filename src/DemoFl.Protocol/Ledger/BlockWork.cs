@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// Proof-of-work consensus: the chain with the most cumulative work wins (Nakamoto 2008). Assumes an honest majority of hash power and
 /// propagation much faster than the block interval. Forks are then short and resolve quickly.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BlockWork : IBlockMachine
+internal sealed class BlockWork : IBlockMachine
 {
     /// <summary>Confirmations after which a block is considered settled.</summary>
     public const int Settled = 6;

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// A ledger's consensus state machine: <see cref="BlockVoting"/> (Tendermint) or <see cref="BlockWork"/> (proof of work). Sans-I/O:
 /// synchronous, single-threaded, deterministic. It handles block hashes; the host handles their contents.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IBlockMachine
+internal interface IBlockMachine
 {
     /// <summary>When the host must next send <see cref="BlockInput.Tick"/>, on the clock of <c>now</c>.</summary>
     TimeSpan NextDeadline { get; }

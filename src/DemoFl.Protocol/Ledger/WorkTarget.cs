@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>Proof-of-work difficulty adjustment, targeting one block per <paramref name="Interval"/> across all parties.</summary>
 /// <param name="Interval">Mean time between blocks.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WorkTarget(TimeSpan Interval)
+internal readonly record struct WorkTarget(TimeSpan Interval)
 {
     /// <summary>Difficulty of the first block; low, so that adjustment starts quickly.</summary>
     public const ulong First = 1 << 16;

@@ -3,8 +3,7 @@ namespace DemoFl.Protocol;
 /// <summary>A party's statement of why it sits a round out.</summary>
 /// <param name="Cause">The cause, for decisions.</param>
 /// <param name="Reason">The reason, for people. It may quote names that users have chosen.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Decline(DeclineCause Cause, string Reason)
+internal sealed record Decline(DeclineCause Cause, string Reason)
 {
     /// <summary>The statement of a node that would take the next round.</summary>
     public static readonly Decline NoKeysYet = new(DeclineCause.NoKeys, "this node has no keys with the leaders yet");
@@ -31,7 +30,7 @@ public sealed record Decline(DeclineCause Cause, string Reason)
 }
 
 /// <summary>The cause of a <see cref="Decline"/>. The numbers are those of <c>DropCause</c> on the wire.</summary>
-public enum DeclineCause
+internal enum DeclineCause
 {
     /// <summary>Its owner's policy or its data rules the round out.</summary>
     Refused = 1,

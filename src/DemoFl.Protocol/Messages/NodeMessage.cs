@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>What a node tells the coordinator on its control stream.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record NodeMessage
+internal abstract record NodeMessage
 {
     private NodeMessage()
     {

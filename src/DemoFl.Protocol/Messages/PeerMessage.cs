@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>What a party and a holder say to each other inside their sealed channel.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record PeerMessage
+internal abstract record PeerMessage
 {
     private PeerMessage()
     {

@@ -6,8 +6,7 @@ namespace DemoFl.Protocol;
 /// What the coordinator tells a node on its control stream. The host signs the leader set, the round's spec and B_0 on the way
 /// out and verifies them on the way in; a machine only ever sees what verified.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ServerMessage
+internal abstract record ServerMessage
 {
     private ServerMessage()
     {
@@ -103,7 +102,7 @@ public abstract record ServerMessage
 /// The totals that the lanes reveal, over B (DESIGN section 6): sample counts each capped at C_max, clipped coordinates, and the
 /// training metrics.
 /// </summary>
-public sealed record RoundTotals(ulong SampleCount, ulong Clipped, double LossSum, ulong Correct, ulong Evaluated)
+internal sealed record RoundTotals(ulong SampleCount, ulong Clipped, double LossSum, ulong Correct, ulong Evaluated)
 {
     /// <summary>The examples on which accuracy was measured; null if the nodes do not report that.</summary>
     public ulong? Classified { get; init; }

@@ -3,8 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>What a node wants done, in order. Long work is answered by an input.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record NodeEffect
+internal abstract record NodeEffect
 {
     private NodeEffect()
     {
@@ -118,7 +117,7 @@ public abstract record NodeEffect
 }
 
 /// <summary>What a node's owner would want to see.</summary>
-public abstract record NodeEvent
+internal abstract record NodeEvent
 {
     private NodeEvent()
     {

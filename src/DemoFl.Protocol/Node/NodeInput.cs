@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What happens to a node. The host has verified signatures, opened seals and checked who is at the other end.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record NodeInput
+internal abstract record NodeInput
 {
     private NodeInput()
     {

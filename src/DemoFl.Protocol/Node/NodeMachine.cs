@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// A node in the server-based environment: recommends itself, agrees keys, and is a party and perhaps a leader in each round.
 /// Sans-I/O: synchronous, single-threaded, deterministic in its inputs and its entropy.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NodeMachine(NodeSettings settings, ulong entropy)
+internal sealed class NodeMachine(NodeSettings settings, ulong entropy)
 {
     /// <summary>Peer messages that overtake the control stream are kept up to this many: a round's opening, or the filling of a lost slot.</summary>
     public const int MaxEarlyMessages = 4 * RoundSpec.MaxParticipants;

@@ -9,8 +9,7 @@ namespace DemoFl.Protocol;
 /// The sum that this node has as a leader of a round whose end it has not heard of, and whose intersection all leaders have signed: a coordinator that
 /// was restarted asks for it. The host keeps what it is made of.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct NodeMemory(Round LastRound, Term LastTerm, NodeEffect.ReleaseSum? Agreed = null)
+internal readonly record struct NodeMemory(Round LastRound, Term LastTerm, NodeEffect.ReleaseSum? Agreed = null)
 {
     /// <summary>Whether round 0 was opened; <see cref="LastRound"/> is 0 both before and after.</summary>
     internal bool HadRoundZero { get; init; }

@@ -11,7 +11,7 @@ namespace DemoFl.Protocol;
 /// <param name="PartyRule">
 /// A test of rounds of training in which this node is a party, with the leaders of those that have any: why its data take no part, or null. It may still lead.
 /// </param>
-public sealed record NodePolicy(
+internal sealed record NodePolicy(
     int MinLeaders = 2, int MinKMin = 3, bool AllowPlain = false, Func<RoundSpec, string?>? OwnerObjection = null,
     Func<RoundSpec, LeaderSet?, PartyRefusal?>? PartyRule = null)
 {

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Who a node is and what its owner accepts; <paramref name="Memory"/> is what its process knows of the run from earlier connections.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record NodeSettings(
+internal sealed record NodeSettings(
     RunId Run, NodeId Self, Incarnation Incarnation, bool CanLead, NodePolicy Policy, NodeMemory Memory = default)
 {
     private static readonly PartyRefusal NoData = new("this node has no data", "it has no data");

@@ -5,14 +5,12 @@ namespace DemoFl.Protocol;
 /// <summary>A leader's sum as it is sent in advance: A_j(B*) + noise + PRG(t_j). The host draws the key t_j, once in a round.</summary>
 /// <param name="Parties">B*, the expected parties, sorted by id.</param>
 /// <param name="IsFolded">Whether it is added to the leader's own masked vector. Otherwise it is an upload of its own.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LockedSum(ImmutableArray<(NodeId Party, Nonce Nonce)> Parties, bool IsFolded);
+internal sealed record LockedSum(ImmutableArray<(NodeId Party, Nonce Nonce)> Parties, bool IsFolded);
 
 /// <summary>The content of one transmission of a leader: a vector as a signed sum of masks, the key t_j, or both.</summary>
 /// <param name="Added">The parties whose masks are added.</param>
 /// <param name="Subtracted">The parties whose masks are subtracted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SumTerms(ImmutableArray<(NodeId Party, Nonce Nonce)> Added, ImmutableArray<(NodeId Party, Nonce Nonce)> Subtracted)
+internal sealed record SumTerms(ImmutableArray<(NodeId Party, Nonce Nonce)> Added, ImmutableArray<(NodeId Party, Nonce Nonce)> Subtracted)
 {
     /// <summary>The coefficient of PRG(t_j): 1, 0 or -1.</summary>
     public int Lock { get; init; }

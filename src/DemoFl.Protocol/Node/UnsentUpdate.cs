@@ -7,8 +7,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 /// <typeparam name="T">The host's training, running or finished.</typeparam>
 /// <param name="cancel">Called with a training that will serve no round.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class UnsentUpdate<T>(Action<T> cancel)
+internal sealed class UnsentUpdate<T>(Action<T> cancel)
     where T : class
 {
     private RoundOrder? _trainedFor;

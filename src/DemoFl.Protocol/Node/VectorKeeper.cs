@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The rotating layout's choice of who gets the one full vector.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class VectorKeeper
+internal static class VectorKeeper
 {
     /// <summary>H(nonce) mod N_l: spreads the vectors evenly and is known to the party and its leaders alone.</summary>
     public static Slot Of(Nonce nonce, int leaders)

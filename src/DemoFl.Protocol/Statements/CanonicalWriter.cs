@@ -9,8 +9,7 @@ namespace DemoFl.Protocol;
 /// The one encoding of everything that is signed, hashed or bound as associated data: a domain label first, integers
 /// big-endian and of fixed width, byte strings and lists with their length before them. Distinct values never share an encoding.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class CanonicalWriter
+internal sealed class CanonicalWriter
 {
     /// <summary>Refuses what is not text, where the lenient encoder would let different strings share bytes.</summary>
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);

@@ -6,7 +6,7 @@ namespace DemoFl.Protocol;
 /// The properties of an aggregation mode (<see cref="Protocol.Layout"/>): the receiver of a party's vector, and whether it is masked
 /// (DESIGN section 6). One instance per mode; all differences between modes are defined here.
 /// </summary>
-public sealed class Delivery
+internal sealed class Delivery
 {
     private static readonly ImmutableArray<Delivery> All =
     [

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 /// A leader's half of a key agreement for one slot it took (DESIGN section 5). <paramref name="FirstRound"/> is the round at
 /// which the ratchet of every channel made from this offer starts, so both ends count steps from the same place.
 /// </summary>
-public sealed record KeyOffer(
+internal sealed record KeyOffer(
     RunId Run, Term Term, Slot Slot, NodeId Holder, Incarnation Incarnation, Round FirstRound, ReadOnlyMemory<byte> PublicKey)
 {
     /// <summary>The signature domain.</summary>
@@ -26,8 +26,7 @@ public sealed record KeyOffer(
 }
 
 /// <summary>A party's half: its fresh key, bound to the one offer it answers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Incarnation, ReadOnlyMemory<byte> PublicKey)
+internal sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Incarnation, ReadOnlyMemory<byte> PublicKey)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "key-answer";
@@ -48,13 +47,10 @@ public sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Inca
 }
 
 /// <summary>A key agreement half with its signature and what is needed to judge the signer.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Credentials(string Name, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Certificate);
+internal sealed record Credentials(string Name, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Certificate);
 
 /// <summary>An offer as published: what a party checks before it answers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignedOffer(KeyOffer Offer, Credentials Signer, ReadOnlyMemory<byte> Signature);
+internal sealed record SignedOffer(KeyOffer Offer, Credentials Signer, ReadOnlyMemory<byte> Signature);
 
 /// <summary>An answer as relayed to the holder.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignedAnswer(KeyAnswer Answer, Credentials Signer, ReadOnlyMemory<byte> Signature);
+internal sealed record SignedAnswer(KeyAnswer Answer, Credentials Signer, ReadOnlyMemory<byte> Signature);

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>One filled slot: who holds it, in which life of its process, and since which term.</summary>
-public sealed record Seat(Slot Slot, NodeId Holder, Incarnation Incarnation, Term Since)
+internal sealed record Seat(Slot Slot, NodeId Holder, Incarnation Incarnation, Term Since)
 {
     /// <summary>Whether the offer is of this seat's holder, in the same life, for the term in which it took the slot.</summary>
     public bool Made(KeyOffer offer) => offer.Seat == this;
@@ -13,7 +13,7 @@ public sealed record Seat(Slot Slot, NodeId Holder, Incarnation Incarnation, Ter
 /// L, the leaders of one term in slot order. One process holds at most one slot (promise P3), hence distinct holders and
 /// distinct incarnations.
 /// </summary>
-public sealed record LeaderSet
+internal sealed record LeaderSet
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "leader-set";

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The unit of differential privacy.</summary>
-public enum PrivacyUnit
+internal enum PrivacyUnit
 {
     /// <summary>One row: neighbouring datasets differ by replacing a row. The row count is public.</summary>
     Record = 1,
@@ -21,7 +21,7 @@ public enum PrivacyUnit
 /// </param>
 /// <param name="Clip">The L2 norm that gradients are clipped to.</param>
 /// <param name="Unit">Whether gradients are clipped per row or per owner.</param>
-public sealed record NoiseTerms(uint Deviation, int Rounds, double Clip, PrivacyUnit Unit)
+internal sealed record NoiseTerms(uint Deviation, int Rounds, double Clip, PrivacyUnit Unit)
 {
     /// <summary>Number of initial rounds that estimate the column centres used in training.</summary>
     public int Middles { get; init; }

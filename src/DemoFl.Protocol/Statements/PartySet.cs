@@ -3,15 +3,13 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>A party whose vector is complete, with the hash of the nonce that masks it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Contribution(NodeId Party, Hash256 NonceHash);
+internal sealed record Contribution(NodeId Party, Hash256 NonceHash);
 
 /// <summary>
 /// A set of contributions sorted by party: B_0 when the coordinator states whose vectors are complete, B when it proposes the
 /// intersection.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PartySet
+internal sealed record PartySet
 {
     /// <summary>The signature domain of B_0.</summary>
     public const string UploadDomain = "uploaded-set";

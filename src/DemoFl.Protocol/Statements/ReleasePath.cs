@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The way in which the leaders' sums of a round reach the coordinator. The numbers are those on the wire.</summary>
-public enum ReleasePath
+internal enum ReleasePath
 {
     /// <summary>Parties announce fresh nonces, and each leader uploads its sum after the leaders have agreed on B.</summary>
     Separate = 0,

@@ -12,8 +12,7 @@ namespace DemoFl.Protocol;
 /// <param name="Incarnation">In which life of its process.</param>
 /// <param name="Offer">H(offer): the key under which parties seal to the new holder.</param>
 /// <param name="Leaders">H(L'), the leader set with the slot filled anew.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Replacement(RunId Run, Round Round, Term Term, Slot Slot, NodeId Holder, Incarnation Incarnation, Hash256 Offer, Hash256 Leaders)
+internal sealed record Replacement(RunId Run, Round Round, Term Term, Slot Slot, NodeId Holder, Incarnation Incarnation, Hash256 Offer, Hash256 Leaders)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "replacement";
@@ -31,5 +30,4 @@ public sealed record Replacement(RunId Run, Round Round, Term Term, Slot Slot, N
 }
 
 /// <summary>One surviving leader's signature over a replacement.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignedReplacement(Slot Signer, Replacement Replacement, ReadOnlyMemory<byte> Signature);
+internal sealed record SignedReplacement(Slot Signer, Replacement Replacement, ReadOnlyMemory<byte> Signature);

@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// What every leader signs before any of them releases (promise P5). Two leaders that hold equal digests agree on everything
 /// the sum depends on.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RoundDigest(RunId Run, Term Term, Round Round, Attempt Attempt, Hash256 Spec, Hash256 Leaders, Hash256 Intersection)
+internal sealed record RoundDigest(RunId Run, Term Term, Round Round, Attempt Attempt, Hash256 Spec, Hash256 Leaders, Hash256 Intersection)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "round-digest";
@@ -16,5 +15,4 @@ public sealed record RoundDigest(RunId Run, Term Term, Round Round, Attempt Atte
 }
 
 /// <summary>One leader's signature over a digest.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SignedDigest(Slot Slot, RoundDigest Digest, ReadOnlyMemory<byte> Signature);
+internal sealed record SignedDigest(Slot Slot, RoundDigest Digest, ReadOnlyMemory<byte> Signature);

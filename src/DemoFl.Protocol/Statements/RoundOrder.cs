@@ -9,7 +9,7 @@ namespace DemoFl.Protocol;
 /// mask seed and digest, so nodes given different requests cannot complete a sum. It has all that a leader needs, so nodes can lead tasks
 /// that they do not implement.
 /// </summary>
-public abstract record RoundOrder
+internal abstract record RoundOrder
 {
     /// <summary>The run.</summary>
     public abstract RunId Run { get; init; }

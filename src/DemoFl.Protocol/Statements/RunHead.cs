@@ -4,8 +4,7 @@ namespace DemoFl.Protocol;
 /// How far a run has come, in its coordinator's signed words. Nodes keep the newest and present it when they join again: a coordinator that has not come so
 /// far by its own journal goes on from an older copy of it (promise C1).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RunHead(RunId Run, Term Term, Round Round)
+internal sealed record RunHead(RunId Run, Term Term, Round Round)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "run-head";

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What a sealed message is.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SealedKind
+internal enum SealedKind
 {
     /// <summary>
     /// The first message each way: proves that both ends derived the same key. Belongs to the term in which the slot was taken, as the key does: it may
@@ -50,8 +49,7 @@ public enum SealedKind
 /// <param name="Receiver">Who may open it.</param>
 /// <param name="Slot">The slot whose channel carries it.</param>
 /// <param name="Kind">What it is.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SealContext(
+internal sealed record SealContext(
     RunId Run, Term Term, Round Round, Attempt Attempt, NodeId Sender, NodeId Receiver, Slot Slot, SealedKind Kind)
 {
     /// <summary>Announcements, their receipts and vectors survive a change of term (consistency C6).</summary>
@@ -64,8 +62,7 @@ public sealed record SealContext(
 }
 
 /// <summary>The context from which two leaders derive what they alone have in common for one computation of all three: never the same for two, or one keystream would mask two things.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JointContext
+internal static class JointContext
 {
     /// <summary>The canonical bytes; <paramref name="slot"/> is the later one's of the two, and <paramref name="parties"/> says whose answers it is about, each with its nonce.</summary>
     public static byte[] Statement(RoundOrder order, LeaderSet leaders, Attempt attempt, Slot slot, IEnumerable<(NodeId Party, Nonce Nonce)> parties)
@@ -81,8 +78,7 @@ public static class JointContext
 }
 
 /// <summary>The context from which a mask seed is derived under the round's chain key (DESIGN section 6).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MaskContext
+internal static class MaskContext
 {
     /// <summary>The canonical bytes; <paramref name="leaders"/> is H(L) at the announcement.</summary>
     public static byte[] Statement(RunId run, Round round, Slot slot, Nonce nonce, Hash256 leaders, Hash256 spec) =>

@@ -7,7 +7,7 @@ namespace DemoFl.Protocol;
 /// <param name="Content">Hash of the round's input state.</param>
 /// <param name="Length">Number of values in an answer.</param>
 /// <param name="RingBits">k: sums are taken in Z_2^k.</param>
-public sealed record SubjectTerms(string Subject, Hash256 Content, int Length, int RingBits = 64)
+internal sealed record SubjectTerms(string Subject, Hash256 Content, int Length, int RingBits = 64)
 {
     /// <summary>The count of contributors; null for none.</summary>
     public ContributorCount? Contributors { get; init; }
@@ -20,7 +20,7 @@ public sealed record SubjectTerms(string Subject, Hash256 Content, int Length, i
 /// The round request of any task except federated averaging, which uses <see cref="RoundSpec"/>. Answers are ring integers, summed without
 /// further encoding.
 /// </summary>
-public sealed record SubjectOrder(
+internal sealed record SubjectOrder(
     RunId Run,
     Round Round,
     SubjectTerms Terms,

@@ -7,7 +7,7 @@ namespace DemoFl.Protocol;
 /// <param name="Momentum">The local optimiser's momentum.</param>
 /// <param name="WeightDecay">The local optimiser's weight decay.</param>
 /// <param name="Proximal">FedProx's mu; 0 for none.</param>
-public sealed record TrainerPlan(int Epochs, int BatchSize, double LearningRate, double Momentum, double WeightDecay, double Proximal)
+internal sealed record TrainerPlan(int Epochs, int BatchSize, double LearningRate, double Momentum, double WeightDecay, double Proximal)
 {
     /// <summary>The job's <c>config</c> as a JSON object, or empty.</summary>
     public string Config { get; init; } = "";

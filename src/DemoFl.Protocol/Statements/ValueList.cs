@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>An immutable list that is compared by its items, so that records holding it keep value equality. Empty by default.</summary>
 /// <typeparam name="T">The item type.</typeparam>
-public readonly record struct ValueList<T> : IReadOnlyList<T>
+internal readonly record struct ValueList<T> : IReadOnlyList<T>
 {
     private readonly T[]? _items;
 

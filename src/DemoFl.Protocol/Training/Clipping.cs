@@ -6,7 +6,7 @@ namespace DemoFl.Protocol;
 /// <param name="Tensors">Clipped values by tensor, most first.</param>
 /// <param name="MaxSamples">C_max, the cap on a party's weight.</param>
 /// <param name="ExcessExamples">Examples above the cap, which had no weight; null if they were not counted.</param>
-public sealed record Clipping(
+internal sealed record Clipping(
     ulong Values,
     double Clip,
     ValueList<(string Name, ulong Values)> Tensors,

@@ -7,7 +7,7 @@ namespace DemoFl.Protocol;
 /// <remarks>
 /// Only a <see cref="SubjectOrder"/>'s withheld figures are signed: they get noise, which would show if one party alone added it.
 /// </remarks>
-public sealed record ContributorCount
+internal sealed record ContributorCount
 {
     /// <summary>The figures that have enough contributors. A party that lacks one sends zeros.</summary>
     public ValueList<int> Shown { get; init; }

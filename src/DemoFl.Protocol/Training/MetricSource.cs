@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>How parties measured the metrics of a round.</summary>
-public enum MetricSource
+internal enum MetricSource
 {
     /// <summary>The trainers do not say, or they differ.</summary>
     Unspecified = 0,

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 /// <param name="Name">The name in the job's <c>metrics</c>.</param>
 /// <param name="Sum">The numerator.</param>
 /// <param name="Count">The denominator, at least 0.</param>
-public sealed record MetricSum(string Name, double Sum, double Count)
+internal sealed record MetricSum(string Name, double Sum, double Count)
 {
     private const int MaxNameLength = 32;
 

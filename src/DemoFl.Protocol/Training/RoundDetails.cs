@@ -7,7 +7,7 @@ namespace DemoFl.Protocol;
 /// <param name="Index">The training round, from 1, not counting aborted rounds. In an evaluation, the last training round.</param>
 /// <param name="Rounds">The job's number of training rounds.</param>
 /// <param name="Tensors">The number of tensors with counters of their own; 0 in an evaluation and without secure aggregation.</param>
-public sealed record RoundDetails(RoundPurpose Purpose, int Index, int Rounds, int Tensors)
+internal sealed record RoundDetails(RoundPurpose Purpose, int Index, int Rounds, int Tensors)
 {
     /// <summary>The most named metrics of a job.</summary>
     public const int MaxMetrics = 16;

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>The content of a party's answer in a training run.</summary>
-public enum RoundPurpose
+internal enum RoundPurpose
 {
     /// <summary>The model update and its metrics.</summary>
     Update = 0,

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>How updates reach the sum (DESIGN section 6).</summary>
-public enum Layout
+internal enum Layout
 {
     /// <summary>The masked vector goes to the coordinator, announcements to the leaders. The default.</summary>
     Masked = 1,
@@ -30,7 +30,7 @@ public enum Layout
 /// <param name="Proximal">FedProx's mu, 0 for none: the pull of local parameters back to W_t.</param>
 /// <param name="Server">What the coordinator makes of the aggregate delta.</param>
 /// <param name="Stage">Whether parties train, or say what scale their columns have.</param>
-public sealed record TrainingPlan(
+internal sealed record TrainingPlan(
     string Model, int Dimension, int Epochs, int BatchSize, double LearningRate, double Momentum, double WeightDecay, ulong Seed, double Proximal = 0,
     ServerStep Server = default, TrainingStage Stage = TrainingStage.Training)
 {
@@ -54,7 +54,7 @@ public sealed record TrainingPlan(
 /// How updates are encoded (DESIGN section 6): ring width k in bits, clip c, C_max, the fraction bits of the loss lane, and the
 /// job's bounds on c.
 /// </summary>
-public sealed record EncodingRules(int RingBits, double Clip, uint MaxSampleCount, int LossFractionBits, double MinClip, double MaxClip)
+internal sealed record EncodingRules(int RingBits, double Clip, uint MaxSampleCount, int LossFractionBits, double MinClip, double MaxClip)
 {
     /// <summary>Whether updates are compressed: turned by a public rotation, behind which 8 or 16 bits do for a value and all others' room together.</summary>
     public bool IsRotated { get; init; }
@@ -74,7 +74,7 @@ public sealed record EncodingRules(int RingBits, double Clip, uint MaxSampleCoun
 /// <param name="KMin">The smallest |B| that may be released.</param>
 /// <param name="UploadDeadline">From the opening to the end of uploads.</param>
 /// <param name="CloseDeadline">From the end of uploads to the commit.</param>
-public sealed record RoundSpec(
+internal sealed record RoundSpec(
     RunId Run, Round Round, Hash256 ModelHash, Layout Layout, EncodingRules Encoding, TrainingPlan Training,
     ImmutableArray<NodeId> Participants, int KMin, TimeSpan UploadDeadline, TimeSpan CloseDeadline) : RoundOrder
 {

@@ -6,8 +6,7 @@ namespace DemoFl.Protocol;
 /// federation's value is off by at most 2^(ceil(log2 n) - 63) * clip * C_max / C: for ten parties that is 2^-27 C_max / C of a mean and
 /// 2^-39 C_max / C of a variance.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class StatisticsEncoding
+internal static class StatisticsEncoding
 {
     /// <summary>k.</summary>
     public const int RingBits = 64;

@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>The state of averaging and evaluation after a commit. Stored with the commit, so that any coordinator can resume.</summary>
 /// <param name="IsExact">Whether the run averages exactly; fixed at its first commit.</param>
-public sealed record TrainingHistory(bool IsExact)
+internal sealed record TrainingHistory(bool IsExact)
 {
     /// <summary>Whether the run uses L-BFGS; set at its first commit, and cleared if its first training round uses SGD.</summary>
     public bool IsLbfgs { get; init; }

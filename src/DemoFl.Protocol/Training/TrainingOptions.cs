@@ -2,7 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>A job's settings for averaging and evaluation, from which each round's <see cref="RoundDetails"/> follow.</summary>
 /// <param name="Tensors">The number of tensors in the model.</param>
-public sealed record TrainingOptions(int Tensors)
+internal sealed record TrainingOptions(int Tensors)
 {
     /// <summary>Whether a new run averages exactly. A resumed run keeps <see cref="TrainingHistory.IsExact"/>.</summary>
     public bool IsExact { get; init; } = true;

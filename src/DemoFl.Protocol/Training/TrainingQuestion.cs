@@ -6,8 +6,7 @@ namespace DemoFl.Protocol;
 /// <param name="Model">The model's hash, H(W_t).</param>
 /// <param name="Clip">The clipping bound, c.</param>
 /// <param name="Stage">The training stage.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage Stage) : Question
+internal sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage Stage) : Question
 {
     /// <summary>The round's details; null if the rules have no <see cref="CoordinatorRules.Options"/>.</summary>
     public RoundDetails? Details { get; init; }

@@ -1,8 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Decides the next step of a training run: calibrate, train, evaluate or end.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TrainingSchedule
+internal static class TrainingSchedule
 {
     /// <summary>The first limit of a built-in model on standardised features, in the 64-bit ring: steps of n * 2^-43.</summary>
     private const int WideLimit = 20;

@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What a round makes of the parties' examples. The two statistics come before training, once a run, where a job standardises its columns.</summary>
-public enum TrainingStage
+internal enum TrainingStage
 {
     /// <summary>Parties train. The default.</summary>
     Training = 0,

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 
 /// <summary>An integer answer that is summed exactly, without weighting, clipping or rounding.</summary>
 /// <param name="values">As many values as the round requests, each small enough that the sum over all parties fits 64 bits.</param>
-public sealed class ExactAnswer(IReadOnlyList<long> values) : PartyAnswer
+internal sealed class ExactAnswer(IReadOnlyList<long> values) : PartyAnswer
 {
     /// <inheritdoc/>
     public override void Write(RingVector vector, RingVector lanes)

@@ -4,8 +4,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>A party's preconditions for revealing exact sums over its dataset: a fixed set of parties and a minimum row count.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ExactGroup
+internal static class ExactGroup
 {
     /// <summary>Identifies the set of parties in the owner's disclosure log.</summary>
     public static string Of(RoundOrder order)

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// A high-precision accumulator for secure aggregation, exact for integers. Each party sums locally in double-double arithmetic, then
 /// encodes the result in fixed point, split into words with headroom for all parties' carries.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public struct ExactSum
+internal struct ExactSum
 {
     /// <summary>The length of an encoded sum in 64-bit words.</summary>
     public const int Words = 6;

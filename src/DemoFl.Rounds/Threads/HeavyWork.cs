@@ -4,8 +4,7 @@ namespace DemoFl.Learning;
 /// Work that takes seconds, arithmetic or a disk's, for one node or for all of a process together, on threads of its own: on the pool's few it would hold up every message of the
 /// process, and a leader's beats first. Where the system knows priorities of threads (Linux does not), theirs is below normal.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HeavyWork
+internal static class HeavyWork
 {
     /// <summary>A pass over this many bytes takes about as long as handing it to another thread and back.</summary>
     internal const int LightBytes = 256 * 1024;

@@ -5,8 +5,7 @@ using DemoFl.Storage;
 namespace DemoFl.Relay.Audit;
 
 /// <summary>Reads the audit of a run, also while a server writes it, and checks that its lines are linked as they were written.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AuditTrail
+internal static class AuditTrail
 {
     /// <summary>Judges the audit files of a run folder up to the first line that is wrong.</summary>
     /// <param name="folder">The run folder.</param>

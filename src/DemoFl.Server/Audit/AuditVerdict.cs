@@ -10,8 +10,7 @@ namespace DemoFl.Relay.Audit;
 /// </param>
 /// <param name="Problem">The first line that was changed, taken out or put in, with its file and row; null when there is none.</param>
 /// <param name="Holds">Whether there is a line with the hash that was asked for.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record AuditVerdict(long First, ChainLink Last, long Loose, string? Problem, bool Holds)
+internal sealed record AuditVerdict(long First, ChainLink Last, long Loose, string? Problem, bool Holds)
 {
     /// <summary>Lines that are as they were written.</summary>
     public long Lines => Last.Number == 0 ? 0 : Last.Number - First + 1;

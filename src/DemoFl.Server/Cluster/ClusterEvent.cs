@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>An event for the operator of a cluster server, raised on followers as well as on the coordinator.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record ClusterEvent
+internal abstract record ClusterEvent
 {
     private ClusterEvent() { }
 
@@ -43,8 +42,7 @@ public abstract record ClusterEvent
 /// Observes a cluster server's events and, while it coordinates, the run's. Calls may come from several threads; they must return quickly
 /// and not throw.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IClusterObserver : IRunObserver
+internal interface IClusterObserver : IRunObserver
 {
     /// <summary>Handles a cluster event.</summary>
     void On(ClusterEvent happened);

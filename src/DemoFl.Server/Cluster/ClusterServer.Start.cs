@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Relay.Cluster;
 
 // Starting a server for one run, or for a job queue.
-public sealed partial class ClusterServer
+internal sealed partial class ClusterServer
 {
     /// <summary>Listens for nodes and the other servers, and resumes from the state in the folder.</summary>
     /// <exception cref="ArgumentException">The settings are wrong; one line each.</exception>

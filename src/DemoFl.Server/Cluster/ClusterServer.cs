@@ -17,8 +17,7 @@ namespace DemoFl.Relay.Cluster;
 /// journal by consensus, and the elected one coordinates (DESIGN section 8). <see cref="Completion"/> ends with the run. Disposal stops
 /// this server; the others continue while they form a majority.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class ClusterServer : IAsyncDisposable
+internal sealed partial class ClusterServer : IAsyncDisposable
 {
     /// <summary>The election timeout, in heartbeats.</summary>
     private const int MissedBeats = 4;

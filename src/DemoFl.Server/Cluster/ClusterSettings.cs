@@ -3,8 +3,7 @@ using DemoFl.Institution;
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>Settings of one server in a cluster.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record ClusterSettings
+internal sealed record ClusterSettings
 {
     /// <summary>Settings for serving nodes, as on a standalone server. The key must be in the server list.</summary>
     public required ServerSettings Server { get; init; }

@@ -9,8 +9,7 @@ namespace DemoFl.Relay.Hosting;
 /// The base of every DemoFl web host. It ignores ambient configuration: any <c>appsettings.json</c> in the working directory, and
 /// ASPNETCORE_, DOTNET_ and Kestrel__ environment settings. It watches no files and needs no working directory.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BareHost
+internal static class BareHost
 {
     /// <summary>Kestrel and routing, without ports, log or configuration.</summary>
     public static WebApplicationBuilder CreateBuilder()

@@ -21,8 +21,7 @@ namespace DemoFl.Relay.Hosting;
 /// <summary>
 /// A server's ports, with what guards them. Listens for the life of the process; calls go to the run that is <see cref="Current"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Listener : IAsyncDisposable
+internal sealed class Listener : IAsyncDisposable
 {
     /// <summary>For calls to end by themselves when the server stops.</summary>
     private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);

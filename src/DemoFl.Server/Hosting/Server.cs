@@ -10,7 +10,7 @@ namespace DemoFl.Relay.Hosting;
 /// <summary>
 /// A running server: relay, coordinator, journal. <see cref="StartAsync"/> listens; <see cref="Completion"/> ends with the run. Dispose stops.
 /// </summary>
-public sealed class Server : IAsyncDisposable
+internal sealed class Server : IAsyncDisposable
 {
     private readonly Listener _listener;
     private readonly RunFolder _folder;

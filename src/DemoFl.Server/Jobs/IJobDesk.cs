@@ -1,8 +1,7 @@
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>What a server that takes jobs knows of them: how their settings read, and how their events are written down. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IJobDesk
+internal interface IJobDesk
 {
     /// <summary>Reads a job's settings, and the data and files that they name.</summary>
     /// <exception cref="JobRefusedException">They do not make a job here.</exception>

@@ -4,8 +4,7 @@ namespace DemoFl.Relay.Jobs;
 /// <param name="Succeeded">Whether it did what it was to do.</param>
 /// <param name="Reason">Why it ended, for people.</param>
 /// <param name="Checkpoint">The path of its last model, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record JobOutcome(bool Succeeded, string Reason, string? Checkpoint)
+internal sealed record JobOutcome(bool Succeeded, string Reason, string? Checkpoint)
 {
     /// <summary>An operator, or the server's own stop, ended it before it was done.</summary>
     public bool IsStopped { get; init; }

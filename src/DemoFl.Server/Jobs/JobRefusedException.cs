@@ -1,5 +1,4 @@
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>A job's settings do not make a job here; the message says what to change.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class JobRefusedException(string message, Exception? cause = null) : Exception(message, cause);
+internal sealed class JobRefusedException(string message, Exception? cause = null) : Exception(message, cause);

@@ -12,8 +12,7 @@ namespace DemoFl.Relay.Jobs;
 /// A server that takes jobs from its operators and runs one after another, each in a folder of its own. A job that was under way when the server stopped or died goes
 /// on when it starts again. Dispose stops.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class JobServer : IAsyncDisposable
+internal sealed class JobServer : IAsyncDisposable
 {
     private readonly Listener _listener;
     private readonly CancellationTokenSource _stop = new();

@@ -19,8 +19,7 @@ namespace DemoFl.Relay.Members;
 /// <param name="closing">Cancelled at shutdown.</param>
 /// <param name="objection">Returns the reason that a job cannot run here, or null. Pass null if the peers accept no jobs.</param>
 [BindServiceMethod(typeof(AgreementService), nameof(Bind))]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class AgreementService(
+internal sealed class AgreementService(
     PinnedKeys keys,
     Greeting greeting,
     PeerNetwork others,

@@ -13,8 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Relay.Members;
 
 /// <summary>Hosts a peer independently of any run: outgoing connections to the other peers, and a listener for theirs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PeerHost : IAsyncDisposable
+internal sealed class PeerHost : IAsyncDisposable
 {
     /// <summary>The time after a start or a change in which a cluster's servers come to list the same peers.</summary>
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(30);

@@ -6,8 +6,7 @@ using DemoFl.Node.Connections;
 namespace DemoFl.Relay.Members;
 
 /// <summary>A peer's identity, storage and network settings.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public record PeerPlace
+internal record PeerPlace
 {
     /// <summary>All peers, including this one.</summary>
     public required PeerList Peers { get; init; }

@@ -14,8 +14,7 @@ namespace DemoFl.Relay.Members;
 /// Base of peer-to-peer services: checks the greeting, then receives messages and serves fetches. Mutual TLS has already admitted only
 /// listed peers and identifies the caller.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwork others, CancellationToken closing)
+internal abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwork others, CancellationToken closing)
     : V1.Institution.InstitutionBase
 {
     /// <inheritdoc/>

@@ -5,8 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>Pages, styles and scripts that lie in an assembly, as browsers get them: nothing from anywhere else runs beside them. Immutable.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PageFiles
+internal sealed class PageFiles
 {
     /// <summary>Nothing from anywhere else, nothing written into the page as code, nobody's frame.</summary>
     private const string ContentSecurityPolicy =

@@ -7,8 +7,7 @@ using Grpc.Core;
 namespace DemoFl.Relay.Services;
 
 /// <summary>The one place where refusals become statuses, and where the audit learns why a call ended whose status may not get through.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Answer
+internal static class Answer
 {
     /// <summary>The caller has shown that it belongs here: its connection is no stranger's any more.</summary>
     public static void Admit(ServerCallContext context) => CallOrigin.Of(context).Admit();

@@ -8,8 +8,7 @@ namespace DemoFl.Relay.Telemetry;
 /// What the meters of this process measure, in Prometheus' text format: DemoFl's own and the runtime's. Names, units and suffixes are those that OpenTelemetry
 /// gives them for Prometheus, so that it does not matter whether they come from here or through a Collector. Listens from <see cref="Begin"/> on. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MetricsText : IDisposable
+internal sealed class MetricsText : IDisposable
 {
     /// <summary>The format's own media type; it is UTF-8.</summary>
     public const string ContentType = "text/plain; version=0.0.4";

@@ -6,7 +6,7 @@ namespace DemoFl.Relay.Tls;
 /// <summary>Paths of a TLS certificate and its private key, both PEM.</summary>
 /// <param name="Certificate">The certificate file, including any intermediate CA certificates.</param>
 /// <param name="Key">The private key file, which may be the same file.</param>
-public sealed record CertificateFiles(string Certificate, string Key)
+internal sealed record CertificateFiles(string Certificate, string Key)
 {
     /// <summary>Loads both. The caller disposes the result.</summary>
     /// <exception cref="IdentityFileException">One is missing or damaged, or they do not belong together.</exception>

@@ -1,7 +1,7 @@
 namespace DemoFl.Relay.Tls;
 
 /// <summary>What happens to a server's TLS certificate while it runs.</summary>
-public abstract record CertificateNews
+internal abstract record CertificateNews
 {
     private CertificateNews()
     {

@@ -7,8 +7,7 @@ namespace DemoFl.Sharing.Paper;
 /// up to one. It hides nothing: every share is parallel to the secret, so whoever holds one knows the update up to a single factor. Kept to
 /// be compared with and attacked; nothing that trains uses it. Pure.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ScalarSplit
+internal static class ScalarSplit
 {
     /// <summary>Random bytes taken from the source for each share.</summary>
     public const int RandomBytesPerShare = 4;

@@ -3,8 +3,7 @@ namespace DemoFl.Sharing.Replicated;
 /// <summary>
 /// A party's channels in a three-party computation. They must be ordered, confidential and authenticated. Messages are never empty.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IThreeWay
+internal interface IThreeWay
 {
     /// <summary>
     /// Runs one communication round with either or both neighbours and returns their messages. All parties call it in lockstep.

@@ -8,8 +8,7 @@ namespace DemoFl.Sharing.Replicated;
 /// <param name="Low">The lowest 64 bits.</param>
 /// <param name="Middle">Bits 64 to 127.</param>
 /// <param name="High">Bits 128 to 191.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Int192(ulong Low, ulong Middle, ulong High)
+internal readonly record struct Int192(ulong Low, ulong Middle, ulong High)
 {
     /// <summary>0.</summary>
     public static Int192 Zero => default;

@@ -5,8 +5,7 @@ namespace DemoFl.Sharing.Replicated;
 /// methods in the same order. Secure against one semi-honest party, whose incoming messages are masked by a keystream that it lacks; two
 /// colluding parties learn everything. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ReplicatedParty : IDisposable
+internal sealed class ReplicatedParty : IDisposable
 {
     private const int Parties = 3;
 

@@ -3,8 +3,7 @@ namespace DemoFl.Sharing.Replicated;
 /// <summary>Replicated XOR shares of bits, 64 per word: b = b_0 ^ b_1 ^ b_2, where party i holds b_i and b_(i+1).</summary>
 /// <param name="Own">b_i.</param>
 /// <param name="Next">b_(i+1).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SharedBits(ulong[] Own, ulong[] Next)
+internal sealed record SharedBits(ulong[] Own, ulong[] Next)
 {
     /// <summary>Exclusive or.</summary>
     public static SharedBits operator ^(SharedBits a, SharedBits b)

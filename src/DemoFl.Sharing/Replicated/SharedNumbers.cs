@@ -6,8 +6,7 @@ namespace DemoFl.Sharing.Replicated;
 /// </summary>
 /// <param name="Own">The shares x_i.</param>
 /// <param name="Next">The shares x_(i+1).</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SharedNumbers(Int192[] Own, Int192[] Next)
+internal sealed record SharedNumbers(Int192[] Own, Int192[] Next)
 {
     /// <summary>The number of elements.</summary>
     public int Count => Own.Length;

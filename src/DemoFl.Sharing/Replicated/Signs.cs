@@ -5,8 +5,7 @@ namespace DemoFl.Sharing.Replicated;
 /// two shares, and a carry-lookahead tree adds the third, computing only the carry into the top bit. Groups of different widths are batched
 /// into the same communication rounds.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Signs
+internal static class Signs
 {
     /// <summary>The full width, sufficient for any number.</summary>
     public const int Wide = 192;

@@ -1,7 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>The decimal separator.</summary>
-public enum DecimalMark
+internal enum DecimalMark
 {
     /// <summary>Inferred from the file.</summary>
     Unknown,

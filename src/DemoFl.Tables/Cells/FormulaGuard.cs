@@ -6,8 +6,7 @@ namespace DemoFl.Tables;
 /// <summary>
 /// Escapes CSV cells against formula injection. A leading apostrophe makes spreadsheets treat a would-be formula as text.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class FormulaGuard
+internal static class FormulaGuard
 {
     private static readonly SearchValues<char> Special = SearchValues.Create(";\t|\"\r\n");
 

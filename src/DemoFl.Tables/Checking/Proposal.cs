@@ -4,11 +4,9 @@ namespace DemoFl.Tables;
 /// <param name="Field">The schema's field.</param>
 /// <param name="What">The entry, in words.</param>
 /// <param name="Why">The evidence in the file.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Proposal(string Field, string What, string Why);
+internal sealed record Proposal(string Field, string What, string Why);
 
 /// <summary>A schema violation for which no mapping can be proposed.</summary>
 /// <param name="Field">The schema's field; null for the whole file.</param>
 /// <param name="Text">The problem and its fix, as a sentence.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Finding(string? Field, string Text);
+internal sealed record Finding(string? Field, string Text);

@@ -12,8 +12,7 @@ namespace DemoFl.Tables;
 /// <param name="Mapping">The given mapping with all proposals applied.</param>
 /// <param name="Proposals">The proposals and their reasons.</param>
 /// <param name="Findings">Remaining violations and their fixes.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TableCheck(
+internal sealed record TableCheck(
     long Rows,
     long WithoutTarget,
     ImmutableArray<string> Unused,

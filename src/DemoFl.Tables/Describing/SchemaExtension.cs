@@ -8,8 +8,7 @@ namespace DemoFl.Tables;
 /// </summary>
 /// <param name="Schema">The schema, extended.</param>
 /// <param name="Changes">One line per change; empty if the file adds nothing.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> Changes)
+internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> Changes)
 {
     /// <summary>Sentences for the owner about skipped rows and assumptions.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];

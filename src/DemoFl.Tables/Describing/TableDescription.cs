@@ -6,8 +6,7 @@ namespace DemoFl.Tables;
 /// Schema inference from one owner's file, in bounded memory: types, units and bounds. Others read the schema, so bounds are wide and
 /// rounded and categories of fewer than ten persons are suppressed. Ambiguities become questions on their fields.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TableDescription
+internal static class TableDescription
 {
     private const string IsItTheTarget = "The last column: is it the target? If not, put the name of the right one after 'target'.";
 

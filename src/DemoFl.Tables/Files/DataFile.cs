@@ -3,8 +3,7 @@ namespace DemoFl.Tables;
 /// <summary>
 /// A file of examples, gzip or not (told by its first two bytes, not by its name), read with errors that name the file and the place.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class DataFile : IDisposable
+internal sealed class DataFile : IDisposable
 {
     private const byte GzipMagic0 = 0x1F, GzipMagic1 = 0x8B;
     private const int BufferBytes = 64 * 1024;

@@ -1,8 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>Tilde expansion for paths that no shell has expanded. Thread-safe.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class HomePath
+internal static class HomePath
 {
     /// <summary>
     /// Replaces <c>~</c>, alone or before a directory separator, with the user's home folder. A path that exists as written, below a

@@ -1,6 +1,6 @@
 namespace DemoFl.Tables;
 
-public sealed partial record TableSchema
+internal sealed partial record TableSchema
 {
     /// <summary>Whether some field reads a typed duration in another unit than seconds, which release 3 never did.</summary>
     internal bool ConvertsDurations => Fields.Any(column => column.DurationUnit is not (null or 1));

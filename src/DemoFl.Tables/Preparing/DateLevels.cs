@@ -4,8 +4,7 @@ using System.Globalization;
 namespace DemoFl.Tables;
 
 /// <summary>The categories of a date's components.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class DateLevels
+internal static class DateLevels
 {
     private static readonly ImmutableArray<string> Weekdays = [.. Enumerable.Range(1, 7).Select(day => $"{(DayOfWeek)(day % 7)}")],
         Months = [.. Enumerable.Range(1, 12).Select(CultureInfo.InvariantCulture.DateTimeFormat.GetMonthName)],

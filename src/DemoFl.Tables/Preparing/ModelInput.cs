@@ -5,4 +5,4 @@ namespace DemoFl.Tables;
 /// <param name="Field">The schema's field that it comes from.</param>
 /// <param name="IsMeasured">Whether its centre is computed from the owners' aggregated sums: true for numbers and booleans.</param>
 /// <param name="IsScaled">Whether it is standardised to mean 0 and standard deviation 1.</param>
-public sealed record ModelInput(string Name, int Field, bool IsMeasured = false, bool IsScaled = false);
+internal sealed record ModelInput(string Name, int Field, bool IsMeasured = false, bool IsScaled = false);

@@ -6,7 +6,7 @@ namespace DemoFl.Tables;
 /// Feature encoding of a row. It depends only on the schema, so it is the same for every owner and file: numbers unchanged (NaN if
 /// missing), categories one-hot, dates by component. The model does the scaling and imputation. Immutable.
 /// </summary>
-public sealed class TableInputs
+internal sealed class TableInputs
 {
     /// <summary>Maximum number of features.</summary>
     public const int Most = 1_000_000;

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace DemoFl.Tables;
 
 /// <summary>The kinds of schema violation.</summary>
-public enum MisfitKind
+internal enum MisfitKind
 {
     /// <summary>The file has no such column.</summary>
     NoColumn,
@@ -42,7 +42,7 @@ public enum MisfitKind
 /// <param name="Cell">The offending text; empty for a missing column.</param>
 /// <param name="Line">Line of the first occurrence; 0 for a missing column.</param>
 /// <param name="Count">Number of affected rows.</param>
-public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int Line, long Count)
+internal sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int Line, long Count)
 {
     private const int CategoriesShown = 8;
     private const int LettersShown = 60;

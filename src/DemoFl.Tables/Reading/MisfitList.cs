@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Tables;
 
 /// <summary>The distinct schema violations of a file.</summary>
-public sealed class MisfitList
+internal sealed class MisfitList
 {
     private const int Most = 100_000;
     private const int MostOfAField = 1_000;

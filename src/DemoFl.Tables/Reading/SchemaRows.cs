@@ -7,7 +7,7 @@ namespace DemoFl.Tables;
 /// Streams a file's rows in the schema's terms: columns by name, numbers in its units, categories as indices. Violations are collected in
 /// <see cref="Misfits"/>; the caller decides whether they are errors. Bounded memory. Not thread-safe.
 /// </summary>
-public sealed class SchemaRows : IDisposable
+internal sealed class SchemaRows : IDisposable
 {
     private readonly TableReader _table;
     private readonly TableMapping _mapping;

@@ -1,7 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>A feature derived from a date.</summary>
-public enum DatePart
+internal enum DatePart
 {
     /// <summary>Monday to Sunday, as categories.</summary>
     Weekday,

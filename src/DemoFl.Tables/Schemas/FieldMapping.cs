@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Tables;
 
 /// <summary>Maps a column of one owner's file to a schema field.</summary>
-public sealed record FieldMapping
+internal sealed record FieldMapping
 {
     /// <summary>The identity mapping.</summary>
     public static FieldMapping Same { get; } = new();

@@ -1,7 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>A column's data type.</summary>
-public enum FieldType
+internal enum FieldType
 {
     /// <summary>A number.</summary>
     Number,

@@ -1,7 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>The imputation strategy for missing values.</summary>
-public enum FillIn
+internal enum FillIn
 {
     /// <summary>Numbers get the mean over all owners; categorical fields get no category.</summary>
     Usual,

@@ -6,7 +6,7 @@ namespace DemoFl.Tables;
 /// <summary>A column of the federation's shared schema. Immutable.</summary>
 /// <param name="Name">Its name, which owners' files have or are mapped to.</param>
 /// <param name="Type">Its data type.</param>
-public sealed record SchemaField(string Name, FieldType Type)
+internal sealed record SchemaField(string Name, FieldType Type)
 {
     /// <summary>Maximum number of categories.</summary>
     public const int MaxLevels = 1_000;

@@ -7,7 +7,7 @@ namespace DemoFl.Tables;
 
 /// <summary>Maps one owner's file to a schema where the two differ. Never leaves the owner. Immutable.</summary>
 /// <param name="Fields">By the fields' names in the schema.</param>
-public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping> Fields)
+internal sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping> Fields)
 {
     /// <summary>The identity mapping.</summary>
     public static TableMapping None { get; } = new(ImmutableSortedDictionary.Create<string, FieldMapping>(StringComparer.Ordinal));

@@ -6,7 +6,7 @@ namespace DemoFl.Tables;
 /// A federation's shared schema: its features and target. Other columns of the owners' files are ignored. Immutable; equal if the JSON is
 /// equal.
 /// </summary>
-public sealed partial record TableSchema
+internal sealed partial record TableSchema
 {
     /// <summary>Maximum JSON size, so that a schema fits in one message.</summary>
     public const int MaxBytes = 1 << 20;

@@ -4,7 +4,7 @@ using DemoFl.Learning;
 namespace DemoFl.Trees;
 
 /// <summary>Reads tree models from XGBoost files and from a run's checkpoints.</summary>
-public static class TreesFile
+internal static class TreesFile
 {
     /// <summary>Names of the model files that a run writes to its folder.</summary>
     public const string Json = "model.json",

@@ -7,8 +7,7 @@ namespace DemoFl.Trees;
 /// <summary>
 /// Writes models for XGBoost 1.7 and later, as JSON or UBJSON (<c>.ubj</c>). The objective and schema are stored in the model's attributes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class XgboostFile
+internal static class XgboostFile
 {
     /// <summary>The attribute that holds <see cref="TableTask.Text"/>.</summary>
     internal const string TableAttribute = "demofl_table";

@@ -8,7 +8,7 @@ namespace DemoFl.Trees;
 /// <param name="Task">The objective and schema.</param>
 /// <param name="Base">Base score: a target value, a probability, or 0.5 for more than two classes.</param>
 /// <param name="Trees">The trees in boosting order; with more than two classes, one per class and round.</param>
-public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<ImmutableArray<TreeNode>> Trees) : ITableModel
+internal sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<ImmutableArray<TreeNode>> Trees) : ITableModel
 {
     /// <summary>Maps rows to feature vectors.</summary>
     public TreeInputs Inputs { get; private init; } = new(Task.Schema);

@@ -6,8 +6,7 @@ namespace DemoFl.Trees;
 /// <param name="Name">The feature's name.</param>
 /// <param name="Gain">Total loss reduction of its splits: XGBoost's total_gain.</param>
 /// <param name="Splits">Number of its splits: XGBoost's weight.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record FeatureImportance(string Name, double Gain, int Splits)
+internal sealed record FeatureImportance(string Name, double Gain, int Splits)
 {
     /// <summary>All features used in splits, by descending gain.</summary>
     public static ImmutableArray<FeatureImportance> Of(BoostedTrees model)

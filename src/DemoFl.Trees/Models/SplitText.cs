@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>Formats splits for display.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SplitText
+internal static class SplitText
 {
     private const int CategoriesShown = 3;
 

@@ -6,7 +6,7 @@ namespace DemoFl.Trees;
 /// <summary>
 /// Encodes rows using only the schema: numbers unchanged, booleans as 1 or 0, categories as indices, dates as their components. Immutable.
 /// </summary>
-public sealed class TreeInputs
+internal sealed class TreeInputs
 {
     private readonly (int Field, SchemaField Of, DatePart? Part)[] _sources;
 

@@ -6,7 +6,7 @@ namespace DemoFl.Trees;
 /// <summary>A tree node; a leaf if it has no split. Immutable.</summary>
 /// <param name="Value">Leaf weight, added to the margin of rows that end here.</param>
 /// <param name="Cover">Hessian sum of the node's rows, rounded to hide small groups.</param>
-public sealed record TreeNode(float Value, float Cover)
+internal sealed record TreeNode(float Value, float Cover)
 {
     /// <summary>The split; null for a leaf.</summary>
     public TreeSplit? Split { get; init; }
@@ -19,7 +19,7 @@ public sealed record TreeNode(float Value, float Cover)
 /// <param name="Feature">Feature index.</param>
 /// <param name="IsMissingLeft">Default direction for missing values.</param>
 /// <param name="Gain">Loss reduction.</param>
-public sealed record TreeSplit(int Feature, bool IsMissingLeft, float Gain)
+internal sealed record TreeSplit(int Feature, bool IsMissingLeft, float Gain)
 {
     /// <summary>Numbers below this go left.</summary>
     public float Threshold { get; init; }

@@ -7,8 +7,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>Renders a tree as SVG. Feature and category names are escaped.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TreePicture
+internal static class TreePicture
 {
     private const int LeafWidth = 96,
         LevelHeight = 74,

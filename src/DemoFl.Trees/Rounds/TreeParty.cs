@@ -11,8 +11,7 @@ namespace DemoFl.Trees;
 /// <param name="source">The party's dataset.</param>
 /// <param name="least">Smallest leaf size that the owner allows, in rows over all parties.</param>
 /// <param name="keepsBook">Whether to record the set of parties in the disclosure log. Unnecessary if one user holds all datasets.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TreeParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual, bool keepsBook = true) : IPartySubject
+internal sealed class TreeParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual, bool keepsBook = true) : IPartySubject
 {
     /// <summary>The run's log as last received, and its parsed form. The next round's log usually extends it.</summary>
     private (ReadOnlyMemory<byte> Log, TreeProgress Progress)? _known;

@@ -9,8 +9,7 @@ namespace DemoFl.Trees;
 /// </summary>
 /// <param name="rounds">Number of boosting rounds.</param>
 /// <param name="patience">Time to wait for an absent party before ending with the trees so far; null waits indefinitely.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubject
+internal sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubject
 {
     /// <summary>The task's name, which owners list in <c>--allow</c>.</summary>
     public const string Subject = "trees";

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace DemoFl.Trees;
 
 /// <summary>Hyperparameters of boosted trees. Names follow XGBoost where the meaning is the same.</summary>
-public sealed record TreeSettings
+internal sealed record TreeSettings
 {
     /// <summary>Largest supported depth.</summary>
     public const int MaxDepth = 12;

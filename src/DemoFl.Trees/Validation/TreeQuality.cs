@@ -5,5 +5,4 @@ namespace DemoFl.Trees;
 /// <param name="Loss">The mean log loss, weighted by the class weights, or the root mean squared error.</param>
 /// <param name="Accuracy">Classification accuracy; NaN for regression.</param>
 /// <param name="Score">R2 for regression; NaN for classification, or if it is undefined.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TreeQuality(int Rounds, double Loss, double Accuracy, double Score);
+internal sealed record TreeQuality(int Rounds, double Loss, double Accuracy, double Score);

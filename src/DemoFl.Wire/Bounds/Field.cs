@@ -7,8 +7,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>Reads one field at a time into the protocol's types, or says which field is wrong and why.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Field
+internal static class Field
 {
     /// <summary>A node id of 32 bytes.</summary>
     public static NodeId Node(ByteString value, string field) => new(Hash(value, field));

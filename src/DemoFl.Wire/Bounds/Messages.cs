@@ -4,8 +4,7 @@ using Google.Protobuf;
 namespace DemoFl.Wire;
 
 /// <summary>Parses messages that come in anything else than a call: within others, sealed, from files.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Messages
+internal static class Messages
 {
     /// <summary>One message, all of the bytes.</summary>
     /// <exception cref="WireFormatException">They are no such message.</exception>

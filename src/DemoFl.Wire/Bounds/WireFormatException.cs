@@ -1,5 +1,4 @@
 namespace DemoFl.Wire;
 
 /// <summary>A message from outside does not have the form it must have; the text names the field and what was expected.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WireFormatException(string message) : Exception(message);
+internal sealed class WireFormatException(string message) : Exception(message);

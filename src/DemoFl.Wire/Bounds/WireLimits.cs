@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Wire;
 
 /// <summary>Bounds on what a message may carry; protobuf itself has none beyond the message size.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WireLimits
+internal static class WireLimits
 {
     /// <summary>The largest message on any stream, in bytes.</summary>
     public const int MaxMessageBytes = 2 * 1024 * 1024;

@@ -4,8 +4,7 @@ using Grpc.Net.Client;
 namespace DemoFl.Wire;
 
 /// <summary>Limits messages to <see cref="WireLimits.MaxMessageBytes"/>, compressed and decompressed, on clients and servers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CallLimits
+internal static class CallLimits
 {
     /// <summary>Configures a server.</summary>
     public static void Set(GrpcServiceOptions options)

@@ -5,8 +5,7 @@ namespace DemoFl.Wire;
 /// <summary>
 /// Binds a service so that what it receives was looked at before it was parsed (<see cref="MessageGuard"/>); pieces of vectors want <see cref="PooledPieces"/>.Release.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GuardedBinder(ServiceBinderBase binder) : ServiceBinderBase
+internal sealed class GuardedBinder(ServiceBinderBase binder) : ServiceBinderBase
 {
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler) =>

@@ -7,8 +7,7 @@ namespace DemoFl.Wire;
 /// A channel that is closed before a call or during a stream counts as an unavailable server.
 /// Return vector pieces with <see cref="PooledPieces"/>.Release. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
+internal sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
 {
     private readonly CallInvoker _invoker = Start(channel.CreateCallInvoker);
 

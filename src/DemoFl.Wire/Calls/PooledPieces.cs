@@ -11,8 +11,7 @@ namespace DemoFl.Wire;
 /// Received pieces of vectors, in frames of their own or in envelopes, in buffers that are used again: the parser would allocate and clear 64 KiB for each. The bytes on
 /// the wire are those of the generated code.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PooledPieces
+internal static class PooledPieces
 {
     /// <summary>At least any piece, and more than what the parser makes for one, so that an array of this length is one of the pool's.</summary>
     private const int BufferBytes = 64 * 1024;

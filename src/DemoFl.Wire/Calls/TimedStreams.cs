@@ -3,8 +3,7 @@ using Grpc.Core;
 namespace DemoFl.Wire;
 
 /// <summary>Reads and writes that do not wait for ever: a peer that stalls costs its own call and nothing else.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TimedStreams
+internal static class TimedStreams
 {
     /// <summary>How long a peer may take nothing, or send nothing where something is due.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

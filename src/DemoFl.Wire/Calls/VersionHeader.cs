@@ -8,7 +8,7 @@ namespace DemoFl.Wire;
 /// The protocol version in a call's metadata. A service's clients and the members of a cluster, a federation without a server or a ledger
 /// state it at first contact, and every response of a server has it. Nodes state theirs when they join.
 /// </summary>
-public static class VersionHeader
+internal static class VersionHeader
 {
     /// <summary>The header's name.</summary>
     public const string Name = "demofl-protocol";

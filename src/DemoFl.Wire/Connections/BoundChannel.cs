@@ -11,7 +11,7 @@ namespace DemoFl.Node.Connections;
 /// show its own on the connection that carries a proof, and let another one through to the server to have the proof bound to the server's; or
 /// let control through and take the session's token from the other. Thread-safe.
 /// </summary>
-public sealed class BoundChannel : IDisposable
+internal sealed class BoundChannel : IDisposable
 {
     private readonly Lock _gate = new();
     private Hash256? _binding;

@@ -6,8 +6,7 @@ using Grpc.Core;
 namespace DemoFl.Node.Connections;
 
 /// <summary>Why a call never reached a server, in a few words for a person.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class CallFailure
+internal static class CallFailure
 {
     /// <summary>The failure and everything that caused it, outermost first.</summary>
     public static IEnumerable<Exception> Causes(Exception? failure)

@@ -6,7 +6,7 @@ namespace DemoFl.Node.Connections;
 
 /// <summary>Caches a party list too long to push: one node fetches it for all that share its connections. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never created, so there is nothing to dispose.")]
-public sealed class FetchedParties
+internal sealed class FetchedParties
 {
     private readonly SemaphoreSlim _turn = new(1);
     private (RunId Run, ulong Round, ByteString Ids)? _last;

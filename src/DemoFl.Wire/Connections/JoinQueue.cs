@@ -7,7 +7,7 @@ namespace DemoFl.Node.Connections;
 /// out while others progress, since the server is then merely busy. Thread-safe.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never created, so there is nothing to dispose.")]
-public sealed class JoinQueue
+internal sealed class JoinQueue
 {
     /// <summary>Maximum concurrent joins: enough for hundreds per second at 100 ms latency.</summary>
     public const int AtATime = 64;

@@ -1,7 +1,7 @@
 namespace DemoFl.Node.Connections;
 
 /// <summary>One join of a <see cref="JoinQueue"/>, with its deadline.</summary>
-public sealed class JoinTurn : IDisposable
+internal sealed class JoinTurn : IDisposable
 {
     /// <summary>Timeout since the server's last response to any join.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

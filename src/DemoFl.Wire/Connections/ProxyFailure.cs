@@ -8,7 +8,7 @@ namespace DemoFl.Node.Connections;
 /// <param name="Reason">Names the proxy and the failure, without a full stop.</param>
 /// <param name="Advice">The fix, in a sentence or two.</param>
 /// <param name="IsFinal">Whether retrying is futile.</param>
-public sealed record ProxyFailure(string Reason, string Advice, bool IsFinal)
+internal sealed record ProxyFailure(string Reason, string Advice, bool IsFinal)
 {
     /// <summary>Whether the proxy wants other credentials than this process was started with.</summary>
     internal bool NeedsCredentials { get; init; }

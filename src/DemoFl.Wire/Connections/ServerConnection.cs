@@ -13,7 +13,7 @@ namespace DemoFl.Node.Connections;
 /// A process's connections to a server, shared by its nodes. Control, heartbeats and bulk data each have their own, to avoid head-of-line
 /// blocking. Records the server's certificate on the control connection for channel binding. Thread-safe.
 /// </summary>
-public sealed class ServerConnection : IDisposable
+internal sealed class ServerConnection : IDisposable
 {
     private const int StreamWindowBytes = 4 * 1024 * 1024;
 

@@ -6,7 +6,7 @@ namespace DemoFl.Node.Connections;
 /// Selects the forward proxy for a server: an explicit one, or the environment's (<see cref="FromEnvironment"/>). Loopback servers are
 /// never proxied. Credentials in the address are sent only to the proxy. Immutable.
 /// </summary>
-public sealed class ServerProxy
+internal sealed class ServerProxy
 {
     private const int SocksPort = 1080;
 

@@ -9,7 +9,7 @@ namespace DemoFl.Node.Trainers;
 /// Where a trainer, or a strategy, listens: <c>http://127.0.0.1:PORT</c> or <c>unix:PATH</c>. On this machine only: it gets the model and gives the party's update,
 /// unmasked and unauthenticated.
 /// </summary>
-public sealed record TrainerAddress
+internal sealed record TrainerAddress
 {
     /// <summary>The longest path that a socket's address holds, in bytes (unix(7): 108 with its end).</summary>
     private const int MaxPathBytes = 107;

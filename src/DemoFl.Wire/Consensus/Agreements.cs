@@ -5,8 +5,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>What institutions agree on, to and from its messages: in what they say to each other, and on their disks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Agreements
+internal static class Agreements
 {
     /// <summary>Room for a strategy's weights with 64 KiB beside them, or for the groups, of 31 institutions.</summary>
     private const int MaxBesideBytes = 128 * 1024;

@@ -4,8 +4,7 @@ using Frame = DemoFl.V1.ConsensusFrame;
 namespace DemoFl.Wire;
 
 /// <summary>What institutions say to each other to agree, to and from frames.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConsensusMessages
+internal static class ConsensusMessages
 {
     /// <summary>The frame of a message.</summary>
     public static Frame ToWire(ConsensusMessage message)

@@ -4,8 +4,7 @@ using DemoFl.V1;
 namespace DemoFl.Wire;
 
 /// <summary>Converts ledger consensus messages to and from the wire format.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LedgerWords
+internal static class LedgerWords
 {
     /// <summary>Sanity limit on attempts per block.</summary>
     private const int MaxAttempt = 1_000_000;

@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Wire;
 
 /// <summary>Beats and their answers, to and from the messages of their own stream.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Beats
+internal static class Beats
 {
     /// <summary>A beat.</summary>
     public static V1.Beat ToWire(ServerMessage.Beat value) => new() { Number = value.Number };

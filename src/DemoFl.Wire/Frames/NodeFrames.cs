@@ -4,8 +4,7 @@ using Frame = DemoFl.V1.NodeFrame;
 namespace DemoFl.Wire;
 
 /// <summary>What a node says to the coordinator, to and from its frames.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeFrames
+internal static class NodeFrames
 {
     /// <summary>The frame of a message.</summary>
     public static Frame ToWire(NodeMessage message) => message switch

@@ -5,8 +5,7 @@ using Content = DemoFl.V1.PeerContent;
 namespace DemoFl.Wire;
 
 /// <summary>The plaintexts of sealed messages, to and from bytes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PeerContents
+internal static class PeerContents
 {
     /// <summary>The bytes to seal.</summary>
     public static byte[] ToBytes(PeerMessage message) => ToContent(message).ToByteArray();

@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Wire;
 
 /// <summary>The protocol's signed and hashed records, to and from their messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Records
+internal static class Records
 {
     /// <summary>Who signs.</summary>
     public static V1.Credentials ToWire(Credentials value) => new()

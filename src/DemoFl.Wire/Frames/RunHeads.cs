@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Wire;
 
 /// <summary>The coordinator's word of how far a run has come, to and from its message.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RunHeads
+internal static class RunHeads
 {
     /// <summary>The head with the coordinator's signature.</summary>
     public static V1.RunHead ToWire(RunHead value, Signer sign) =>

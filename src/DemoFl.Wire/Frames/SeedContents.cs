@@ -9,8 +9,7 @@ namespace DemoFl.Wire;
 /// The plaintext that carries a mask's seed to the new holder of a slot. It is no message of the protocol's machines, which never see a seed;
 /// whoever has one clears it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SeedContents
+internal static class SeedContents
 {
     /// <summary>The bytes to seal; the caller clears both its seed and them.</summary>
     /// <param name="nonce">The party's nonce of the round.</param>

@@ -5,19 +5,16 @@ using Frame = DemoFl.V1.ServerFrame;
 namespace DemoFl.Wire;
 
 /// <summary>Signs a statement under a domain.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate byte[] Signer(string domain, ReadOnlySpan<byte> statement);
+internal delegate byte[] Signer(string domain, ReadOnlySpan<byte> statement);
 
 /// <summary>Says whether a signature over a statement under a domain is the coordinator's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate bool Verifier(string domain, byte[] statement, ReadOnlyMemory<byte> signature);
+internal delegate bool Verifier(string domain, byte[] statement, ReadOnlyMemory<byte> signature);
 
 /// <summary>
 /// What the coordinator says on the control stream, to and from its frames; signed statements are signed and verified on the way. Beats are
 /// <see cref="Beats"/>'.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ServerFrames
+internal static class ServerFrames
 {
     /// <summary>The frame of a message, signed where the protocol wants it.</summary>
     public static Frame ToWire(ServerMessage message, RunId run, Signer sign) => message switch

@@ -3,8 +3,7 @@ using Google.Protobuf;
 namespace DemoFl.Wire;
 
 /// <summary>A keep-alive is an empty message of the stream's type.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class KeepAliveMessage
+internal static class KeepAliveMessage
 {
     /// <summary>Whether the message is a keep-alive. A message with unknown fields is not.</summary>
     public static bool IsKeepAlive<T>(this T message)

@@ -7,7 +7,7 @@ namespace DemoFl.Wire;
 /// all streams, so that thousands do not send at once. Thread-safe.
 /// </summary>
 /// <param name="clock">Drives the timer.</param>
-public sealed class KeepAlives(TimeProvider clock) : IDisposable
+internal sealed class KeepAlives(TimeProvider clock) : IDisposable
 {
     private const int Turns = 24;
 

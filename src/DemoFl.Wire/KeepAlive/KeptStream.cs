@@ -8,8 +8,7 @@ namespace DemoFl.Wire;
 /// with its writes.
 /// </summary>
 /// <typeparam name="T">The message.</typeparam>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDisposable, IAsyncDisposable
+internal sealed class KeptStream<T> : IAsyncStreamWriter<T>, IKeepAliveStream, IDisposable, IAsyncDisposable
     where T : class, IMessage<T>, new()
 {
     private readonly KeepAlives _keeper;

@@ -1,8 +1,7 @@
 namespace DemoFl.V1;
 
 /// <remarks>Two flags of the protocol give the properties that hosts ask for.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class JobEntry
+internal sealed partial class JobEntry
 {
     /// <summary>Whether the job is so short that a service runs it between two rounds of another.</summary>
     internal bool RunsBetweenRounds

@@ -9,8 +9,7 @@ namespace DemoFl.Wire;
 /// <param name="tick">The item returned when a deadline has passed.</param>
 /// <param name="mail">Capacity for normal items; writers wait when it is full.</param>
 /// <param name="clock">The loop's clock.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LoopInbox<T>(T tick, int mail, TimeProvider clock)
+internal sealed class LoopInbox<T>(T tick, int mail, TimeProvider clock)
     where T : class
 {
     private const int MaxUrgent = 256;

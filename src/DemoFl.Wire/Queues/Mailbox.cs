@@ -7,8 +7,7 @@ namespace DemoFl.Wire;
 /// What waits for one receiver: short messages, refused when too many wait, and the pieces of bulk transfers, which make their sender
 /// wait. Short messages go first. Thread-safe for senders; one reader, with one cancellation for all it takes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class Mailbox
+internal sealed class Mailbox
 {
     /// <summary>Short messages that may wait.</summary>
     public const int MaxShort = 16_384;

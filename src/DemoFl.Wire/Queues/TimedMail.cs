@@ -3,8 +3,7 @@ using System.Threading.Channels;
 namespace DemoFl.Wire;
 
 /// <summary>Channel reads with a timeout.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TimedMail
+internal static class TimedMail
 {
     /// <summary>The next item; null on timeout.</summary>
     /// <exception cref="ChannelClosedException">The channel is closed and drained.</exception>

@@ -9,8 +9,7 @@ namespace DemoFl.Wire;
 /// Delta encoding of a round's party list. Thousands of ids outweigh a small model and change little between rounds, so nodes that have the
 /// previous list get only removals and additions. The signature covers the full list, which detects any mismatch.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class KnownParties
+internal static class KnownParties
 {
     /// <summary>A round-opening frame with the full list, for nodes without the previous one.</summary>
     /// <param name="opened">The frame that lists its participants.</param>

@@ -3,8 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Wire;
 
 /// <summary>A round's specification, to and from its message.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RoundSpecs
+internal static class RoundSpecs
 {
     /// <summary>The spec with the coordinator's signature.</summary>
     public static V1.RoundSpec ToWire(RoundSpec value, ReadOnlyMemory<byte> signature) => new()

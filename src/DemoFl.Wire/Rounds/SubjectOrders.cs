@@ -5,8 +5,7 @@ namespace DemoFl.Wire;
 /// <summary>
 /// Converts task round requests to and from the wire format. <see cref="RoundSpecs"/> does so for a <see cref="RoundSpec"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class SubjectOrders
+internal static class SubjectOrders
 {
     private const int MaxSubjectLength = 64;
 

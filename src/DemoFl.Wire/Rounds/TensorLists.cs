@@ -5,8 +5,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>A model's tensors, by name and dimensions, to and from their messages.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TensorLists
+internal static class TensorLists
 {
     /// <summary>One tensor.</summary>
     public static V1.Tensor ToWire(string name, IEnumerable<int> dimensions) => new() { Name = name, Dimensions = { dimensions.Select(d => (uint)d) } };

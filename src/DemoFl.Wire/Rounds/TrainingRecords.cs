@@ -4,8 +4,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>Maps round details, named metrics and the training history to and from their messages. Null maps to null.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class TrainingRecords
+internal static class TrainingRecords
 {
     /// <summary>The history as a message.</summary>
     public static V1.CommitHistory? ToWire(TrainingHistory? value)

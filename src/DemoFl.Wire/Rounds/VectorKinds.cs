@@ -4,8 +4,7 @@ using DemoFl.V1;
 namespace DemoFl.Wire;
 
 /// <summary>Maps an aggregation mode to the kind of vector uploaded to the coordinator.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class VectorKinds
+internal static class VectorKinds
 {
     /// <summary>The vector kind; null if vectors go to the leaders.</summary>
     public static VectorKind? Of(Delivery delivery)

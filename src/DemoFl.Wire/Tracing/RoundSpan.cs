@@ -6,8 +6,7 @@ namespace DemoFl.Wire.Tracing;
 /// <param name="Name">What was done, in a word.</param>
 /// <param name="Began">When.</param>
 /// <param name="Took">How long.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RoundSpan(string Name, DateTimeOffset Began, TimeSpan Took)
+internal readonly record struct RoundSpan(string Name, DateTimeOffset Began, TimeSpan Took)
 {
     /// <summary>Its own id where others hang on it; drawn without.</summary>
     public ActivitySpanId Id { get; init; }

@@ -8,8 +8,7 @@ namespace DemoFl.Wire.Tracing;
 /// The one trace of a round, to which the coordinator and every node add their spans. Its id follows from run and round, and the ids of the spans that
 /// others hang on follow as well: no header travels for it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RoundTrace(RunId Run, Round Round)
+internal readonly record struct RoundTrace(RunId Run, Round Round)
 {
     /// <summary>The trace's id, the same in every process.</summary>
     public ActivityTraceId Id => ActivityTraceId.CreateFromBytes(Derive("trace", default).ToArray().AsSpan(0, 16));

@@ -1,8 +1,7 @@
 namespace DemoFl.Wire.Tracing;
 
 /// <summary>A stretch of time that began when this was made: its beginning by the calendar, its length by a clock that is never put back.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct Stretch(TimeProvider clock)
+internal readonly struct Stretch(TimeProvider clock)
 {
     private readonly long _began = clock.GetTimestamp();
 

@@ -11,7 +11,7 @@ public sealed class AttackedRoundTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public void Play_EveryParty_HasSharesThatAddUpToItsEncodedUpdate(Layout layout)
+    internal void Play_EveryParty_HasSharesThatAddUpToItsEncodedUpdate(Layout layout)
     {
         using var round = AttackedRound.Play(Scene, layout, CancellationToken.None);
         Assert.Equal(layout == Layout.Masked ? 8 : 0, round.Uploads.Count);
@@ -32,7 +32,7 @@ public sealed class AttackedRoundTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public void Play_Committed_IsTheMeanOfWhatThePartiesTrained(Layout layout)
+    internal void Play_Committed_IsTheMeanOfWhatThePartiesTrained(Layout layout)
     {
         using var round = AttackedRound.Play(Scene, layout, CancellationToken.None);
         Assert.Equal(round.Parties.Count, round.Spec.Participants.Length);

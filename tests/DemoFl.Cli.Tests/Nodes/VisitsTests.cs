@@ -21,7 +21,7 @@ public abstract class VisitsTests : FolderTests
 
     private protected DataSource Source => new(Table, new DataPartition(), DatasetLimits.None, Folder["state"]) { IsAudited = true };
 
-    protected static JobTerms TermsOf(Relay.Job job) =>
+    private protected static JobTerms TermsOf(Relay.Job job) =>
         new(job.Rules.Training.Model, job.Table!.Input, 2, job.Parameters, Layout.Masked, 3, 3)
         {
             Table = TableTask.Parse(job.Table.Text),
@@ -29,7 +29,7 @@ public abstract class VisitsTests : FolderTests
             Run = default(RunId),
         };
 
-    protected static RoundSum SumOf(RoundOrder order, PartyAnswer answer)
+    private protected static RoundSum SumOf(RoundOrder order, PartyAnswer answer)
     {
         var vector = new RingVector(RingWidth.Bits64, order.Length);
         var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
@@ -53,7 +53,7 @@ public abstract class VisitsTests : FolderTests
         }
     }
 
-    protected JobValues ValuesOf(params string[] keys) => JobFile.Read(null, [$"schema={Folder.Write("s.json", Schema)}", .. keys]);
+    private protected JobValues ValuesOf(params string[] keys) => JobFile.Read(null, [$"schema={Folder.Write("s.json", Schema)}", .. keys]);
 
-    protected Relay.Job JobOf(params string[] keys) => JobFactory.Make(ValuesOf(keys));
+    private protected Relay.Job JobOf(params string[] keys) => JobFactory.Make(ValuesOf(keys));
 }

@@ -10,7 +10,7 @@ public sealed class EventLinesTests : IDisposable
 
     private readonly StringWriter _output = new() { NewLine = "\n" };
 
-    public static TheoryData<CoordinatorEvent, string, string> Events => new()
+    public static TheoryData Events => new TheoryData<CoordinatorEvent, string, string>
     {
         { new CoordinatorEvent.WaitingForNodes(1, 3), """{"event":"waitingForNodes","present":1,"needed":3}""", "1 of 3 nodes are here" },
         {
@@ -92,7 +92,7 @@ public sealed class EventLinesTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Events))]
-    public void On_Event_IsOneLineForProgramsAndOneForPeople(CoordinatorEvent happened, string json, string text)
+    internal void On_Event_IsOneLineForProgramsAndOneForPeople(CoordinatorEvent happened, string json, string text)
     {
         new EventLines(_output).On(happened);
         Assert.Equal(json + "\n", _output.ToString());

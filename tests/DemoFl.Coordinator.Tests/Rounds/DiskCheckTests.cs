@@ -12,7 +12,7 @@ public sealed class DiskCheckTests
     [InlineData(Layout.Masked, 64, 0, 16)]
     [InlineData(Layout.Masked, 32, 3, 9)]
     [InlineData(Layout.Rotating, 32, 0, 8)]
-    public void Check_FourParties_WarnsOnlyBelowTheNeed(Layout layout, int ring, int modelsInMemory, int modelsOnDisk)
+    internal void Check_FourParties_WarnsOnlyBelowTheNeed(Layout layout, int ring, int modelsInMemory, int modelsOnDisk)
     {
         string? WarningAt(long free) =>
             new DiskCheck(8, modelsInMemory * ModelBytes, () => free).Check(Some.Spec(layout, Parameters, ring))?.Text;
@@ -28,7 +28,7 @@ public sealed class DiskCheckTests
     [InlineData(2, ServerMethod.Adam, 14)]
     [InlineData(null, ServerMethod.None, 16)]
     [InlineData(1000, ServerMethod.None, 16)]
-    public void StoredModels_TwelveRounds_FollowsRetentionAndOptimizer(int? older, ServerMethod optimizer, int expected) =>
+    internal void StoredModels_TwelveRounds_FollowsRetentionAndOptimizer(int? older, ServerMethod optimizer, int expected) =>
         Assert.Equal(expected, DiskCheck.StoredModels(older, 12, optimizer));
 
     [Fact]

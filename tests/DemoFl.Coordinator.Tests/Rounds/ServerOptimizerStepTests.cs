@@ -42,7 +42,7 @@ public sealed class ServerOptimizerStepTests
     [InlineData(ServerMethod.Momentum)]
     [InlineData(ServerMethod.Adam)]
     [InlineData(ServerMethod.Yogi)]
-    public void Take_WithAnOptimiser_StepsByTheOraclesBits(ServerMethod method)
+    internal void Take_WithAnOptimiser_StepsByTheOraclesBits(ServerMethod method)
     {
         var step = new ServerStep(method, 0.5, 0.9, 0.99, 0.001);
         var spec = SpecOf(step);

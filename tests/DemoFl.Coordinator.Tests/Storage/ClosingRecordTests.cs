@@ -106,7 +106,7 @@ public sealed class ClosingRecordTests : FolderTests
             1, Words(7, RingWidth.Bits32, Spec.Training.Dimension), Words(9, RingWidth.Bits64, Lanes.Count));
         folder.Append(new JournalRecord
         {
-            RoundClosing = new RoundClosing
+            RoundClosing = new V1.RoundClosing
             {
                 Round = 1,
                 Attempt = 2,

@@ -131,7 +131,7 @@ internal sealed class StoredRun
             var (name, hash) = folder.SaveClosing(round, sum, lanes);
             Append(folder, new JournalRecord
             {
-                RoundClosing = new RoundClosing
+                RoundClosing = new V1.RoundClosing
                 {
                     Round = round,
                     Attempt = 1,

@@ -47,7 +47,7 @@ public sealed class VectorBufferTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void Release_InPiecesThatSplitWords_AddsTheWholeVectors(RingWidth ring)
+    internal void Release_InPiecesThatSplitWords_AddsTheWholeVectors(RingWidth ring)
     {
         var (sum, expected, random) = (new RingVector(ring, 100), new RingVector(ring, 100), new Random(1));
         var release = new Release(Attempt.First, sum);
@@ -68,7 +68,7 @@ public sealed class VectorBufferTests
     [InlineData(Layout.Masked, 32, 100_000_000, 0)]
     [InlineData(Layout.Masked, 64, 25_000_000, 0)]
     [InlineData(Layout.Plain, 32, 25_000_000, 1)]
-    public void AllowanceOf_ALargeModel_HoldsTheUploadsThatFitTheBound(Layout layout, int ring, int parameters, int uploads)
+    internal void AllowanceOf_ALargeModel_HoldsTheUploadsThatFitTheBound(Layout layout, int ring, int parameters, int uploads)
     {
         var spec = Some.Spec(layout, parameters, ring);
 

@@ -77,7 +77,7 @@ public sealed class VectorIntakeTests : IDisposable
     [InlineData(Layout.Plain, VectorKind.Sum)]
     [InlineData(Layout.Rotating, VectorKind.Masked)]
     [InlineData(Layout.Rotating, VectorKind.Plain)]
-    public void Accept_OfAKindThatTheLayoutDoesNotHave_IsRefused(Layout layout, VectorKind kind)
+    internal void Accept_OfAKindThatTheLayoutDoesNotHave_IsRefused(Layout layout, VectorKind kind)
     {
         _store.Open(Some.Spec(layout));
         Assert.Throws<VectorRefusedException>(() => _store.Accept(Some.Node(0), Some.Header(ByteLength, kind: kind)));
@@ -88,7 +88,7 @@ public sealed class VectorIntakeTests : IDisposable
     [InlineData(Layout.Masked, 32, 32)]
     [InlineData(Layout.Masked, 64, 64)]
     [InlineData(Layout.Plain, 16, 32)]
-    public void Accept_OfAnyOtherLength_IsRefused(Layout layout, int ringBits, int expectedBytes)
+    internal void Accept_OfAnyOtherLength_IsRefused(Layout layout, int ringBits, int expectedBytes)
     {
         _store.Open(Some.Spec(layout, ringBits: ringBits));
         var kind = layout == Layout.Plain ? VectorKind.Plain : VectorKind.Masked;

@@ -23,7 +23,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly LogBook _log = new(LogLevel.Information);
     private readonly IdentityKey[] _keys;
     private readonly List<ServerConnection> _connections = [];
-    private readonly List<Member> _nodes = [];
+    private readonly List<DemoFl.Tests.Member> _nodes = [];
     private readonly System.Collections.Concurrent.ConcurrentDictionary<int, PeerList> _lists = new();
 
     private ServerCluster(int servers, Job job, IJobDesk? desk = null)
@@ -53,7 +53,7 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     public IReadOnlyList<OneOfServers> Servers { get; }
 
-    public IReadOnlyList<Member> Nodes => _nodes;
+    public IReadOnlyList<DemoFl.Tests.Member> Nodes => _nodes;
 
     /// <summary>Adjusts the servers' settings.</summary>
     public Func<ServerSettings, ServerSettings> With { get; set; } = s => s;

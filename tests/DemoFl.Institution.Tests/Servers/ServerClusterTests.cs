@@ -79,7 +79,7 @@ public sealed class ServerClusterTests
     [Theory]
     [InlineData(RoundStage.Releasing)]
     [InlineData(RoundStage.Committing)]
-    public async Task All_StoppedWhileARoundCloses_FinishItWhenTheyAreStartedAgain(RoundStage stage)
+    internal async Task All_StoppedWhileARoundCloses_FinishItWhenTheyAreStartedAgain(RoundStage stage)
     {
         await using var cluster = await ServerCluster.StartAsync(3, rounds: 4, nodes: 4);
         await StrikeAsync(cluster, stage);

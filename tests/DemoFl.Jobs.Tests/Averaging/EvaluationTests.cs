@@ -16,7 +16,7 @@ public sealed class EvaluationTests
     [InlineData(MetricSource.Training, "patience=2 layout=plain", 4, 2, 4)]
     [InlineData(MetricSource.Validation, "rounds=3 metrics=dice best-by=dice", 3, 3, 1)]
     [InlineData(MetricSource.Validation, "rounds=3 metrics=dice best-by=min:dice", 3, 0, 1)]
-    public async Task Run_PartiesValidate_KeepsTheModelThatWasBest(
+    internal async Task Run_PartiesValidate_KeepsTheModelThatWasBest(
         MetricSource source,
         string settings,
         int rounds,

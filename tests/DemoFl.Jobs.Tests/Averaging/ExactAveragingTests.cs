@@ -48,7 +48,7 @@ public sealed class ExactAveragingTests
     public async Task Run_APartyOverflows_RepeatsTheRoundWithTheSameParties()
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(2, "rounds=2", "parties=8", "fraction=0.5"));
-        var members = new Member[8];
+        var members = new DemoFl.Tests.Member[8];
         for (int party = 0; party < members.Length; party++)
         {
             int self = party;
@@ -79,7 +79,7 @@ public sealed class ExactAveragingTests
     [InlineData(1, RoundStage.Releasing, 2)]
     [InlineData(2, RoundStage.Intersecting, 2)]
     [InlineData(2, RoundStage.Committing, 3)]
-    public async Task Run_ServerCrashes_ResumesExactly(ulong round, RoundStage stage, int kMin)
+    internal async Task Run_ServerCrashes_ResumesExactly(ulong round, RoundStage stage, int kMin)
     {
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", $"k-min={kMin}"));
         var crash = federation.StrikeServerAsync(new Round(round), stage);

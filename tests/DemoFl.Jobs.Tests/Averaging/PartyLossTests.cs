@@ -116,7 +116,7 @@ public sealed class PartyLossTests : FolderTests
     [InlineData("k-min=3", true, 0, null)]
     [InlineData("k-min=3 party-deadline=1m", true, 0, PartyLossPolicy.Wait)]
     [InlineData(Wait, true, 0, PartyLossPolicy.Wait)]
-    public void Choice_JobHostAndEarlierCommits_DecideThePolicy(string keys, bool isLocal, int commits, PartyLossPolicy? expected)
+    internal void Choice_JobHostAndEarlierCommits_DecideThePolicy(string keys, bool isLocal, int commits, PartyLossPolicy? expected)
     {
         var progress = new RunProgress(default, default, default, commits, default, new Sharing.ClipState(0.5, 0), null, null);
 
@@ -135,6 +135,6 @@ public sealed class PartyLossTests : FolderTests
     private static IEnumerable<string> SubjectsOf(Federation federation, string code) =>
         federation.Events.All.OfType<CoordinatorEvent.Warning>().Where(m => m.Diagnostic.Code == code).Select(m => m.Diagnostic.Subject);
 
-    private Member JoinWest(Federation federation, ITrainer trainer) =>
+    private DemoFl.Tests.Member JoinWest(Federation federation, ITrainer trainer) =>
         federation.Join("west", trainer, options => options with { Key = IdentityKey.LoadOrCreate(Folder["west.key"]), CanLead = false });
 }

@@ -38,7 +38,7 @@ public sealed class TrainingWarningTests
     [Theory]
     [InlineData("""["coef"]""", PartyLossPolicy.Wait)]
     [InlineData("[]", PartyLossPolicy.Continue)]
-    public void Make_TrainerThatIsASolver_WaitsForALostParty(string buffers, PartyLossPolicy expected) =>
+    internal void Make_TrainerThatIsASolver_WaitsForALostParty(string buffers, PartyLossPolicy expected) =>
         Assert.Equal(expected, JobOf("coef", buffers, "parties=4").Rules.OnPartyLost);
 
     [Theory]

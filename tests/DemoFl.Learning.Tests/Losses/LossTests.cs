@@ -16,7 +16,7 @@ public sealed class LossTests
     [InlineData(LossKind.Poisson, 0, 0, 1, 1, 1)]
     [InlineData(LossKind.Poisson, 0, 1, 0, 0, 1)]
     [InlineData(LossKind.Poisson, 0, 4, 2.5451774444795623, -3, 1)]
-    public void Measure_OfANumber_IsAsDefined(LossKind kind, float output, float target, double expected, float slope, float prediction)
+    internal void Measure_OfANumber_IsAsDefined(LossKind kind, float output, float target, double expected, float slope, float prediction)
     {
         var loss = Loss.For(new Objective(1, kind));
         float[] gradient = [float.NaN],
@@ -34,7 +34,7 @@ public sealed class LossTests
     [InlineData(LossKind.Absolute)]
     [InlineData(LossKind.Huber)]
     [InlineData(LossKind.Poisson)]
-    public void Measure_AnyLoss_HasTheGradientOfFiniteDifferences(LossKind kind)
+    internal void Measure_AnyLoss_HasTheGradientOfFiniteDifferences(LossKind kind)
     {
         const float Step = 1f / 1024;
         var random = new SeededRandom(3);

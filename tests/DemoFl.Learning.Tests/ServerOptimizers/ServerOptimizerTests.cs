@@ -58,7 +58,7 @@ public sealed class ServerOptimizerTests
     [InlineData(ServerOptimizerKind.Momentum)]
     [InlineData(ServerOptimizerKind.Adam)]
     [InlineData(ServerOptimizerKind.Yogi)]
-    public void Step_RandomDeltas_AreTheOraclesToTheBit(ServerOptimizerKind kind)
+    internal void Step_RandomDeltas_AreTheOraclesToTheBit(ServerOptimizerKind kind)
     {
         const int Length = 1_001;
         var (rate, beta1, beta2, tau) = (0.03, 0.9, 0.99, 1e-3);

@@ -18,7 +18,7 @@ public sealed class SameModelTests
     [InlineData(32, ServerMethod.Momentum, "ac6687245377af5724586709dc5764ef2a9beca038ee3505964f02f89b51d3fb")]
     [InlineData(32, ServerMethod.Adam, "67274ecf86c927065040e12795fde275b7f8cef929f3484c284770fb5959f072")]
     [InlineData(32, ServerMethod.Yogi, "c114f6300a9d8b4913abf979629f59c1f2cbef031c912ad79fc27eea58653bea")]
-    public void Take_ThreeRoundsOfMaskedSums_GivesTheFirstReleasesModel(int ring, ServerMethod method, string expected)
+    internal void Take_ThreeRoundsOfMaskedSums_GivesTheFirstReleasesModel(int ring, ServerMethod method, string expected)
     {
         float[] start = [.. Enumerable.Range(0, 100).Select(i => (i - 50) / 64f)];
         var spec = FixedSums.Spec(ring, new ServerStep(method, 0.5, 0.9, 0.99, 0.001), start.Length);

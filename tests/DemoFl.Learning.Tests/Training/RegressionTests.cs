@@ -10,7 +10,7 @@ public sealed class RegressionTests
     [InlineData(LossKind.Absolute)]
     [InlineData(LossKind.Huber)]
     [InlineData(LossKind.Poisson)]
-    public void Train_LinearModel_FindsTheCoefficients(LossKind kind)
+    internal void Train_LinearModel_FindsTheCoefficients(LossKind kind)
     {
         var data = Make(400, x => 0.75 - (0.5 * x[0]) + (0.25 * x[1]), kind == LossKind.Poisson);
         var model = DemoFl.Learning.Models.Build("softmax", Two, new Objective(1, kind));

@@ -8,7 +8,7 @@ public class MessageCountTests
     [Theory]
     [InlineData(Layout.Masked, 5, 3, 2, 0, 0, 12)]
     [InlineData(Layout.Rotating, 7, 2, 1, 14, 2, 4)]
-    public void Run_WithoutFaults_CountsWhatTheProtocolSends(
+    internal void Run_WithoutFaults_CountsWhatTheProtocolSends(
         Layout layout, int n, int leaders, int rounds, int shares, int holdings, int digests)
     {
         var count = MessageCount.Run(layout, n, leaders, rounds, seed: 1);

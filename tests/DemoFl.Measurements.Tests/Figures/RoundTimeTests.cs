@@ -15,7 +15,7 @@ public class RoundTimeTests
     [Theory]
     [InlineData(Layout.Plain, 0)]
     [InlineData(Layout.Masked, 3)]
-    public async Task RunAsync_SmallModel_SeesEveryPhaseOfEveryParty(Layout layout, int leaders)
+    internal async Task RunAsync_SmallModel_SeesEveryPhaseOfEveryParty(Layout layout, int leaders)
     {
         var train = Datasets.Load("generated").Train;
         Dataset[] parts = [.. Partitioner.Split(train, "iid", 50, 1).Take(Parties).Select(p => train.Subset(p))];

@@ -129,7 +129,7 @@ public sealed class AnnouncedJobTests
     [InlineData(Layout.Masked, 2, 3, "the round has 2 leaders, but the job that this node joined has 3")]
     [InlineData(Layout.Rotating, 3, 3, "the round has layout rotating, but the job that this node joined has masked")]
     [InlineData(Layout.Plain, 0, 3, "the round has layout plain, but the job that this node joined has masked")]
-    public void AggregationObjection_Round_IsHeldToTheJob(Layout layout, int leaders, int kMin, string? expected)
+    internal void AggregationObjection_Round_IsHeldToTheJob(Layout layout, int leaders, int kMin, string? expected)
     {
         var order = Some.Spec(layout: layout, parties: 5) with { KMin = kMin };
 

@@ -13,7 +13,7 @@ public sealed class CompressionTests
     [InlineData(Layout.Masked, 8)]
     [InlineData(Layout.Masked, 16)]
     [InlineData(Layout.Rotating, 8)]
-    public async Task Run_Compressed_CommitsTheMeanButForLessThanAStep(Layout layout, int bits)
+    internal async Task Run_Compressed_CommitsTheMeanButForLessThanAStep(Layout layout, int bits)
     {
         var model = Models.Parse("mlp:100", new InputShape(1, 1, 200), 3);
         var trainers = Enumerable.Range(0, Nodes).Select(n => StubTrainer.Moving((r, i) => Update(n, r, i), samples: 100)).ToArray();

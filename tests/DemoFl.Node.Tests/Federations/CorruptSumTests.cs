@@ -10,7 +10,7 @@ public sealed class CorruptSumTests
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Run_OneBitFlips_WarnsAndRepeatsTheRound(Layout layout)
+    internal async Task Run_OneBitFlips_WarnsAndRepeatsTheRound(Layout layout)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1, layout));
         await using var wire = new FlippingWire(federation.Address, flips: 1);

@@ -6,7 +6,7 @@ public sealed class EndingTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Plain)]
-    public async Task Run_Finished_EveryNodeHearsHow(Layout layout)
+    internal async Task Run_Finished_EveryNodeHearsHow(Layout layout)
     {
         // Many nodes in one process read late: what the server said last must survive the end of its stream.
         const int Nodes = 24;

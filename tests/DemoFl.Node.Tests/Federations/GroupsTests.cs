@@ -11,7 +11,7 @@ public sealed class GroupsTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_ANodeIsByzantineAndTheServerCrashes_TrainsOnInTheSameGroups(Layout layout)
+    internal async Task Run_ANodeIsByzantineAndTheServerCrashes_TrainsOnInTheSameGroups(Layout layout)
     {
         await using var federation = await Federation.StartAsync(JobOf(groups: 3, layout, TimeSpan.FromMinutes(5)));
         federation.JoinAll(Enumerable.Range(0, 9).Select(i => i == 4 ? StubTrainer.Moving((_, _) => -0.4f, 100) : StubTrainer.Steady()));

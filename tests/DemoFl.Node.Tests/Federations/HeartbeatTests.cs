@@ -12,7 +12,7 @@ public sealed class HeartbeatTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_LeadersLoopHangs_IsReplacedAndFencedWhenItWakes(Layout layout)
+    internal async Task Run_LeadersLoopHangs_IsReplacedAndFencedWhenItWakes(Layout layout)
     {
         var care = new LeaderCare(TimeSpan.FromMilliseconds(500), MissedBeats: 4);
         using var awake = new ManualResetEventSlim();

@@ -9,7 +9,7 @@ public sealed class IntruderTests
     [Theory]
     [InlineData(Layout.Masked, 1)]
     [InlineData(Layout.Rotating, 2)]
-    public async Task Run_BesideANodeThatSendsMutatedFrames_CommitsTheRightSumOfEveryRound(Layout layout, ulong seed)
+    internal async Task Run_BesideANodeThatSendsMutatedFrames_CommitsTheRightSumOfEveryRound(Layout layout, ulong seed)
     {
         // Each coordinate is moved by one node, beyond the clip: whole units of the ring, hence free of rounding.
         var nuisance = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);

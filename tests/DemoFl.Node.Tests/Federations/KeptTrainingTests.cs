@@ -8,7 +8,7 @@ public sealed class KeptTrainingTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_LeaderAmongThreeReconnectsWhileAllTrain_NobodyTrainsAgain(Layout layout)
+    internal async Task Run_LeaderAmongThreeReconnectsWhileAllTrain_NobodyTrainsAgain(Layout layout)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1, layout));
         await using var wire = new Wire(federation.Address);
@@ -68,7 +68,7 @@ public sealed class KeptTrainingTests
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Run_RoundAbortsAfterTheVectorsLeft_TheirPartiesTrainAgain(Layout layout)
+    internal async Task Run_RoundAbortsAfterTheVectorsLeft_TheirPartiesTrainAgain(Layout layout)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1, layout));
         StubTrainer[] sent = [StubTrainer.Steady(), StubTrainer.Steady()];

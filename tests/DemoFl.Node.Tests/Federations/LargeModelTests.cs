@@ -14,7 +14,7 @@ public sealed class LargeModelTests
     [InlineData(Layout.Masked, 16, true, 1e-4)]
     [InlineData(Layout.Rotating, 64, false, 1e-6)]
     [InlineData(Layout.Plain, 32, false, 1e-6)]
-    public async Task Run_InAnyMode_CommitsTheWeightedMean(Layout layout, int ring, bool isCompressed, double tolerance)
+    internal async Task Run_InAnyMode_CommitsTheWeightedMean(Layout layout, int ring, bool isCompressed, double tolerance)
     {
         var rules = Rules.Of(nodes: 3, rounds: 1, layout, ring);
         await using var federation = await StartAsync(rules with { Encoding = rules.Encoding with { IsRotated = isCompressed, Clip = 4 } });

@@ -54,7 +54,7 @@ public sealed class LeaderTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_LeaderDisconnectsUnderThePolicyAbort_ElectsAnewAndGoesOn(Layout layout)
+    internal async Task Run_LeaderDisconnectsUnderThePolicyAbort_ElectsAnewAndGoesOn(Layout layout)
     {
         var gate = new Gate(new Round(2));
         await using var federation = await Federation.StartAsync(

@@ -9,7 +9,7 @@ public sealed class LockedSumTests
     [InlineData(3, 3, ReleasePath.Immediate)]
     [InlineData(3, 2, ReleasePath.Immediate)]
     [InlineData(5, 3, ReleasePath.Locked)]
-    public async Task Run_SitesLead_EachUploadsOneVector(int sites, int leaders, ReleasePath path)
+    internal async Task Run_SitesLead_EachUploadsOneVector(int sites, int leaders, ReleasePath path)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(sites, rounds: 1) with { Leaders = leaders }, Wide);
         federation.JoinAll(sites);

@@ -15,7 +15,7 @@ public sealed class OracleTests
     [InlineData(Layout.Rotating, 16)]
     [InlineData(Layout.Rotating, 32)]
     [InlineData(Layout.Rotating, 64)]
-    public async Task Run_UpdatesBeyondTheClip_CommitsTheIntegerSumToTheBit(Layout layout, int ring)
+    internal async Task Run_UpdatesBeyondTheClip_CommitsTheIntegerSumToTheBit(Layout layout, int ring)
     {
         // Clipped coordinates are whole units of the ring, hence free of rounding.
         var trainers = Enumerable.Range(0, Nodes).Select(n => StubTrainer.Moving((r, i) => 5_000f * Sign(n, r, i), samples: 100)).ToArray();
@@ -47,7 +47,7 @@ public sealed class OracleTests
     [InlineData(Layout.Masked, 64)]
     [InlineData(Layout.Rotating, 32)]
     [InlineData(Layout.Plain, 32)]
-    public async Task Run_UnequalSampleCounts_StaysWithinC4OfFederatedAveraging(Layout layout, int ring)
+    internal async Task Run_UnequalSampleCounts_StaysWithinC4OfFederatedAveraging(Layout layout, int ring)
     {
         // 20,403 parameters: at 32 bits more than one piece.
         var model = Models.Parse("mlp:100", new InputShape(1, 1, 200), 3);

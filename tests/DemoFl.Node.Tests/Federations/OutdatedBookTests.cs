@@ -15,7 +15,7 @@ public sealed class OutdatedBookTests : FolderTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_AfterTheBookWentBack_HasNoAnswerOfItsTable(Layout layout)
+    internal async Task Run_AfterTheBookWentBack_HasNoAnswerOfItsTable(Layout layout)
     {
         OwnerBook.Open(Book).EnterNoised(1);
         byte[] earlier = await File.ReadAllBytesAsync(Book);

@@ -15,7 +15,7 @@ public sealed class PrivateTrainingTests : FolderTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Model_OfRowsThatSayNothing_HasTheFullNoiseOfEachLeader(Layout layout)
+    internal async Task Model_OfRowsThatSayNothing_HasTheFullNoiseOfEachLeader(Layout layout)
     {
         const int Columns = 3_000,
             RowsOfEach = 5;

@@ -8,7 +8,7 @@ public sealed class ReorganisationTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_LeaderLostWhilePartiesTrain_TheRoundCommitsWithoutIt(Layout layout)
+    internal async Task Run_LeaderLostWhilePartiesTrain_TheRoundCommitsWithoutIt(Layout layout)
     {
         await using var stricken = await Stricken.StartAsync(Rules.Of(Stricken.Nodes, rounds: 2, layout));
 
@@ -22,7 +22,7 @@ public sealed class ReorganisationTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_LeaderLostWhileVectorsAreUnderWay_TheRoundCommitsWithoutIt(Layout layout)
+    internal async Task Run_LeaderLostWhileVectorsAreUnderWay_TheRoundCommitsWithoutIt(Layout layout)
     {
         await using var stricken = await Stricken.StartAsync(Rules.Of(Stricken.Nodes, rounds: 2, layout));
 
@@ -42,7 +42,7 @@ public sealed class ReorganisationTests
     [InlineData(Layout.Rotating, RoundStage.Intersecting)]
     [InlineData(Layout.Rotating, RoundStage.Agreeing)]
     [InlineData(Layout.Rotating, RoundStage.Closing)]
-    public async Task Run_LeaderLostAfterTheUploads_TheRoundCommitsInAnotherAttempt(Layout layout, RoundStage stage)
+    internal async Task Run_LeaderLostAfterTheUploads_TheRoundCommitsInAnotherAttempt(Layout layout, RoundStage stage)
     {
         await using var stricken = await Stricken.StartAsync(Rules.Of(Stricken.Nodes, rounds: 2, layout));
 
@@ -57,7 +57,7 @@ public sealed class ReorganisationTests
     [InlineData(RoundStage.Uploading)]
     [InlineData(RoundStage.Intersecting)]
     [InlineData(RoundStage.Closing)]
-    public async Task Run_AppointedLeadersIntersectAndOneIsLost_TheRoundCommits(RoundStage stage)
+    internal async Task Run_AppointedLeadersIntersectAndOneIsLost_TheRoundCommits(RoundStage stage)
     {
         await using var stricken = await Stricken.StartAsync(Rules.Of(Stricken.Nodes, rounds: 2) with
         {
@@ -83,7 +83,7 @@ public sealed class ReorganisationTests
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Run_NewHolderLostToo_AbortsAndTheNextRoundCommits(Layout layout)
+    internal async Task Run_NewHolderLostToo_AbortsAndTheNextRoundCommits(Layout layout)
     {
         await using var stricken = await Stricken.StartAsync(Rules.Of(Stricken.Nodes, rounds: 1, layout));
         stricken.Federation.Meanwhile = happened =>

@@ -10,7 +10,7 @@ public sealed class ServerOptimizerTests
     [InlineData(Layout.Masked, ServerMethod.Momentum)]
     [InlineData(Layout.Masked, ServerMethod.Adam)]
     [InlineData(Layout.Rotating, ServerMethod.Yogi)]
-    public async Task Run_WithAServerOptimizer_CommitsTheOraclesModelToTheBit(Layout layout, ServerMethod method)
+    internal async Task Run_WithAServerOptimizer_CommitsTheOraclesModelToTheBit(Layout layout, ServerMethod method)
     {
         // Clipped coordinates are whole units of the ring, hence free of rounding.
         var trainers = Enumerable.Range(0, Nodes).Select(n => StubTrainer.Moving((r, i) => 5_000f * Sign(n, r, i), samples: 100)).ToArray();

@@ -19,7 +19,7 @@ public sealed class StandardizeTests : IDisposable
     [InlineData(Layout.Masked, 16)]
     [InlineData(Layout.Rotating, 32)]
     [InlineData(Layout.Plain, 32)]
-    public async Task Run_AnyLayout_FindsThePooledStatisticsAndKeepsThemThroughTraining(Layout layout, int ring)
+    internal async Task Run_AnyLayout_FindsThePooledStatisticsAndKeepsThemThroughTraining(Layout layout, int ring)
     {
         var rules = RulesOf(rounds: 1, layout, ring);
         rules = rules with { Training = rules.Training with { Momentum = 0.5, WeightDecay = 0.1, Proximal = 0.1, Server = new ServerStep(ServerMethod.Adam, 0.1, 0.9, 0.99, 0.001) } };

@@ -10,7 +10,7 @@ public sealed class SubjectTests
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Run_OfAChain_AnswersEachTimeWhatTheLastSumAsks(Layout layout)
+    internal async Task Run_OfAChain_AnswersEachTimeWhatTheLastSumAsks(Layout layout)
     {
         await using var federation = await Federation.StartAsync(JobOf(Rules.Of(nodes: 4, Rounds, layout)));
         JoinAll(federation);

@@ -62,7 +62,7 @@ public sealed class TrainerFaultTests
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Run_UpdateIsNotANumber_CommitsWithoutThePartyAndSaysWhy(Layout layout)
+    internal async Task Run_UpdateIsNotANumber_CommitsWithoutThePartyAndSaysWhy(Layout layout)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1, layout));
         federation.JoinAll(3);

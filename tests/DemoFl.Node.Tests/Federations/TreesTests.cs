@@ -29,7 +29,7 @@ public sealed class TreesTests : FolderTests
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Run_InAnyLayout_GivesTheModelOfAllRows(Layout layout)
+    internal async Task Run_InAnyLayout_GivesTheModelOfAllRows(Layout layout)
     {
         await using var federation = await StartAsync(layout);
         JoinAll(federation);

@@ -12,7 +12,7 @@ public sealed class UnfinishedRoundTests
     [InlineData(Layout.Masked, RoundStage.Committing)]
     [InlineData(Layout.Rotating, RoundStage.Releasing)]
     [InlineData(Layout.Rotating, RoundStage.Committing)]
-    public async Task Run_ServerDiesBehindTheClosingRecord_FinishesTheRoundAndNobodyTrainsAgain(Layout layout, RoundStage stage)
+    internal async Task Run_ServerDiesBehindTheClosingRecord_FinishesTheRoundAndNobodyTrainsAgain(Layout layout, RoundStage stage)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(Nodes, rounds: 3, layout));
         var trainers = Join(federation);

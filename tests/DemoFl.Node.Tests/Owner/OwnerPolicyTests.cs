@@ -7,7 +7,7 @@ public sealed class OwnerPolicyTests
 {
     private static readonly Hash256 Key = Hash256.Of([1]);
 
-    public static TheoryData<string, OwnerPolicy, OwnerPolicy> Settings => new()
+    public static TheoryData Settings => new TheoryData<string, OwnerPolicy, OwnerPolicy>
     {
         { "models", new() { Models = ["cnn"] }, new() { Models = ["cnn", "softmax"] } },
         { "models", new() { Models = ["soft"] }, new() { Models = ["soft*"] } },
@@ -29,7 +29,7 @@ public sealed class OwnerPolicyTests
 
     [Theory]
     [MemberData(nameof(Settings))]
-    public void Refuses_EachSetting_WhatIsBeyondItAndNothingElse(string setting, OwnerPolicy refusing, OwnerPolicy accepting)
+    internal void Refuses_EachSetting_WhatIsBeyondItAndNothingElse(string setting, OwnerPolicy refusing, OwnerPolicy accepting)
     {
         var refusal = Assert.Single(All(refusing));
         Assert.Equal(setting, refusal.Setting);

@@ -9,7 +9,7 @@ public sealed class PolicyFederationTests : IDisposable
 
     private readonly RecordPlace _place = new();
 
-    public static TheoryData<string, OwnerPolicy> AtTheDoor => new()
+    public static TheoryData AtTheDoor => new TheoryData<string, OwnerPolicy>
     {
         { "servers: the server is", new() { Servers = ["somebody"] } },
         { "runs: the run is", new() { Runs = [new RunId(1).ToString()] } },
@@ -19,7 +19,7 @@ public sealed class PolicyFederationTests : IDisposable
         { "min-k: k-min is 3", new() { MinKMin = 4 } },
     };
 
-    public static TheoryData<string, OwnerPolicy> InARound => new()
+    public static TheoryData InARound => new TheoryData<string, OwnerPolicy>
     {
         { "max-epochs", new() { MaxEpochs = 0 } },
         { "min-upload-deadline", new() { MinUploadDeadline = TimeSpan.FromHours(1) } },
@@ -30,7 +30,7 @@ public sealed class PolicyFederationTests : IDisposable
 
     [Theory]
     [MemberData(nameof(AtTheDoor))]
-    public async Task Join_JobThatThePolicyRefuses_IsLeftWithTheSettingNamed(string reason, OwnerPolicy policy)
+    internal async Task Join_JobThatThePolicyRefuses_IsLeftWithTheSettingNamed(string reason, OwnerPolicy policy)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1));
         using var folder = OwnerFolder.Take(_place.Keys, Alice);
@@ -56,7 +56,7 @@ public sealed class PolicyFederationTests : IDisposable
 
     [Theory]
     [MemberData(nameof(InARound))]
-    public async Task Round_ThatThePolicyRefuses_IsDeclinedAndTheServerToldTheSettingsNameAlone(string setting, OwnerPolicy policy)
+    internal async Task Round_ThatThePolicyRefuses_IsDeclinedAndTheServerToldTheSettingsNameAlone(string setting, OwnerPolicy policy)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1));
         using var folder = OwnerFolder.Take(_place.Keys, Alice);

@@ -14,7 +14,7 @@ public sealed class RecordedFederationTests : IDisposable
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
     [InlineData(Layout.Plain)]
-    public async Task Record_OfARun_AccountsForEveryByteOnTheWire(Layout layout)
+    internal async Task Record_OfARun_AccountsForEveryByteOnTheWire(Layout layout)
     {
         const int Rounds = 3;
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, Rounds, layout));
@@ -42,7 +42,7 @@ public sealed class RecordedFederationTests : IDisposable
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]
-    public async Task Record_OfAReorganisedRound_AccountsForEveryByteOnTheWire(Layout layout)
+    internal async Task Record_OfAReorganisedRound_AccountsForEveryByteOnTheWire(Layout layout)
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 5, rounds: 1, layout));
         await using var wire = new RecordingWire(federation.Address);

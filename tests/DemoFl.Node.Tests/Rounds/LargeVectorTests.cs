@@ -27,7 +27,7 @@ public sealed class LargeVectorTests
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]
     [InlineData(RingWidth.Bits64)]
-    public void InPlaceOf_EncodedMaskedAndApplied_EqualsTheContiguousVector(RingWidth ring)
+    internal void InPlaceOf_EncodedMaskedAndApplied_EqualsTheContiguousVector(RingWidth ring)
     {
         // The second tensor is wide and spans two blocks; the third falls to zero and must not pass it.
         const int Edge = LargeVectors.ChunkValues;

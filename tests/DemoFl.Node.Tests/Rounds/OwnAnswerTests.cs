@@ -37,7 +37,7 @@ public sealed class OwnAnswerTests
     [InlineData(Layout.Masked, float.NaN)]
     [InlineData(Layout.Rotating, float.PositiveInfinity)]
     [InlineData(Layout.Plain, float.NegativeInfinity)]
-    public async Task Mask_NotFinite_IsRefusedAtTheParty(Layout layout, float value)
+    internal async Task Mask_NotFinite_IsRefusedAtTheParty(Layout layout, float value)
     {
         var trained = await TrainAsync(Some.Spec(layout: layout, dimension: 4), StubTrainer.Moving((_, i) => i == 2 ? value : 0, samples: 50));
 

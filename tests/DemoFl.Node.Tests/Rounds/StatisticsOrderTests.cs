@@ -30,7 +30,7 @@ public sealed class StatisticsOrderTests
     [InlineData(TrainingStage.Variances, true, TrainingStage.Variances)]
     [InlineData(TrainingStage.Training, false, TrainingStage.Means)]
     [InlineData(TrainingStage.Training, true, TrainingStage.Variances)]
-    public void StageThatIsOver_IsDeclined(TrainingStage first, bool committed, TrainingStage second)
+    internal void StageThatIsOver_IsDeclined(TrainingStage first, bool committed, TrainingStage second)
     {
         Open(1, first);
         if (committed)
@@ -54,7 +54,7 @@ public sealed class StatisticsOrderTests
     [InlineData(TrainingStage.Means, 64, 1048576.0)]
     [InlineData(TrainingStage.Variances, 64, 4294967296.0)]
     [InlineData(TrainingStage.Variances, 64, 0.5)]
-    public void EncodingThatIsNotTheKnownOne_IsDeclined(TrainingStage stage, int ring, double clip)
+    internal void EncodingThatIsNotTheKnownOne_IsDeclined(TrainingStage stage, int ring, double clip)
     {
         var spec = Spec(1, stage);
         spec = spec with { Encoding = spec.Encoding with { RingBits = ring, Clip = clip, MinClip = clip, MaxClip = clip } };

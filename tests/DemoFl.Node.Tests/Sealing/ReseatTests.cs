@@ -133,7 +133,7 @@ public sealed class ReseatTests : IDisposable
     [InlineData(SealedKind.Seed)]
     [InlineData(SealedKind.Affirmation)]
     [InlineData(SealedKind.Holdings)]
-    public void Open_OfTheTermBefore_IsFencedOff(SealedKind kind)
+    internal void Open_OfTheTermBefore_IsFencedOff(SealedKind kind)
     {
         var stale = _circle.FromParty(kind);
         _circle.Reorganise();
@@ -144,7 +144,7 @@ public sealed class ReseatTests : IDisposable
     [Theory]
     [InlineData(SealedKind.Announcement)]
     [InlineData(SealedKind.VectorPiece)]
-    public void Open_WhatBelongsToTheRound_SurvivesTheChangeOfTerm(SealedKind kind)
+    internal void Open_WhatBelongsToTheRound_SurvivesTheChangeOfTerm(SealedKind kind)
     {
         var before = _circle.FromParty(kind);
         _circle.Reorganise();

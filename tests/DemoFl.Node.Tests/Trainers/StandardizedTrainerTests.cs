@@ -28,7 +28,7 @@ public sealed class StandardizedTrainerTests
     [InlineData(TrainingStage.Means, "means", true)]
     [InlineData(TrainingStage.Variances, "variances", true)]
     [InlineData(TrainingStage.Training, "", false)]
-    public async Task TrainAsync_StandardizedModel_ChangesWhatTheStageIsFor(TrainingStage stage, string told, bool columns)
+    internal async Task TrainAsync_StandardizedModel_ChangesWhatTheStageIsFor(TrainingStage stage, string told, bool columns)
     {
         await using var fake = await new FakeTrainer(FakeTrainer.AddOne) { Description = new TrainerDescription { Statistics = true } }.StartAsync();
         using var trainer = fake.Trainer("ada");

@@ -32,7 +32,7 @@ public class CheckQuorumTests
     [Theory]
     [InlineData(2, ConsensusRole.Coordinator)]
     [InlineData(1, ConsensusRole.Follower)]
-    public void Tick_SomeHeard_GoesOnWithAMajorityOnly(int heard, ConsensusRole role)
+    internal void Tick_SomeHeard_GoesOnWithAMajorityOnly(int heard, ConsensusRole role)
     {
         for (int i = 0; i < MostTicks && _institution.Machine.Role == ConsensusRole.Coordinator; i++)
         {

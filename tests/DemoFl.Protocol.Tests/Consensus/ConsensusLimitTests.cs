@@ -50,7 +50,7 @@ public class ConsensusLimitTests
         Assert.Equal(default, institution.Machine.Ballot);
     }
 
-    public static TheoryData<ConsensusMessage> Malformed => new(
+    public static TheoryData Malformed => new TheoryData<ConsensusMessage>(
         Append(2, default, Entries(2, 1)),
         Append(2, At(1, 1), Entries(2, 2, 1)),
         Append(2, default, Entries(1, 3)),
@@ -65,7 +65,7 @@ public class ConsensusLimitTests
 
     [Theory]
     [MemberData(nameof(Malformed))]
-    public void Received_Malformed_IsRefused(ConsensusMessage message)
+    internal void Received_Malformed_IsRefused(ConsensusMessage message)
     {
         var institution = new InstitutionUnderTest();
         Assert.Equal(new ConsensusEffect.Refused(Some.Node(1), ConsensusRefusal.Malformed), Assert.Single(institution.Hear(1, message)));

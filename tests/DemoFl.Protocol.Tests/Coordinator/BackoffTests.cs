@@ -41,7 +41,7 @@ public sealed class BackoffTests
     [InlineData(DeclineKind.Refusal, true, 0.1, 0.4)]
     [InlineData(DeclineKind.Failure, true, 120, 135)]
     [InlineData(DeclineKind.Outage, false, 120, 135)]
-    public void Aborts_ThatCount_EndTheRunAtTheLimit(DeclineKind kind, bool isQueued, double leastSeconds, double mostSeconds)
+    internal void Aborts_ThatCount_EndTheRunAtTheLimit(DeclineKind kind, bool isQueued, double leastSeconds, double mostSeconds)
     {
         Start(Queued with { Backoff = Queued.Backoff! with { WaitsForOutages = isQueued } });
         Assert.Equal(20, RoundsUntilTheEnd(kind));
@@ -116,7 +116,7 @@ public sealed class BackoffTests
     [Theory]
     [InlineData(false, DeclineKind.Outage)]
     [InlineData(true, DeclineKind.Refusal)]
-    public void ReportedOutage_InASingleRunOrBesideARefusal_IsNotWaitedFor(bool isQueued, DeclineKind other)
+    internal void ReportedOutage_InASingleRunOrBesideARefusal_IsNotWaitedFor(bool isQueued, DeclineKind other)
     {
         Start(Queued with { Backoff = Queued.Backoff! with { WaitsForOutages = isQueued } });
         _coordinator.Say(2, Down);

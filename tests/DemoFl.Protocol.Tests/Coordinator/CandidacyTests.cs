@@ -23,7 +23,7 @@ public class CandidacyTests
     [Theory]
     [InlineData(ElectionMode.First)]
     [InlineData(ElectionMode.Appointed)]
-    public void Rotation_JobAndOwnerNameCandidates_StaysInTheirIntersection(ElectionMode mode)
+    internal void Rotation_JobAndOwnerNameCandidates_StaysInTheirIntersection(ElectionMode mode)
     {
         _server = new(Rules with { Election = mode, Candidates = Names(1, 2, 3, 4), Care = Rules.Care with { Tenure = 1 } });
         Start([2, 3, 4], [], [], [], []);

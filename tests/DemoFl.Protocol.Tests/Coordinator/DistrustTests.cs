@@ -17,7 +17,7 @@ public class DistrustTests
     [Theory]
     [InlineData(RoundStage.Intersecting)]
     [InlineData(RoundStage.Releasing)]
-    public void CloseDeadline_TheSilentOne_DoesNotWinTheNextElection(RoundStage stage)
+    internal void CloseDeadline_TheSilentOne_DoesNotWinTheNextElection(RoundStage stage)
     {
         var coordinator = At(stage);
         foreach (int leader in (int[])[0, 2])
@@ -62,7 +62,7 @@ public class DistrustTests
         AssertDistrusted(coordinator, Report(coordinator, reporter: Culprit, slots, d => d));
     }
 
-    public static TheoryData<string, Func<RoundDigest, RoundDigest>> OtherTimes => new()
+    public static TheoryData OtherTimes => new TheoryData<string, Func<RoundDigest, RoundDigest>>
     {
         { "attempt", d => d with { Attempt = d.Attempt.Next } },
         { "round", d => d with { Round = d.Round.Next } },
@@ -72,7 +72,7 @@ public class DistrustTests
     /// <summary>An honest signature of earlier on is no evidence against who made it.</summary>
     [Theory]
     [MemberData(nameof(OtherTimes))]
-    public void Digests_OfAnotherTime_AreTheReportersFaultAndNotTheSigners(string what, Func<RoundDigest, RoundDigest> alter)
+    internal void Digests_OfAnotherTime_AreTheReportersFaultAndNotTheSigners(string what, Func<RoundDigest, RoundDigest> alter)
     {
         Assert.NotEmpty(what);
         var coordinator = At(RoundStage.Agreeing);

@@ -30,7 +30,7 @@ public class KeyingTests
         Assert.Equal([4, 1], published[1].Offer.PublicKey.ToArray());
     }
 
-    public static TheoryData<string, Func<KeyOffer, KeyOffer>> Forgeries => new()
+    public static TheoryData Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "term", o => o with { Term = new Term(9) } },
         { "slot", o => o with { Slot = new Slot(1) } },
@@ -40,7 +40,7 @@ public class KeyingTests
 
     [Theory]
     [MemberData(nameof(Forgeries))]
-    public void Offered_NotForTheOwnSeat_IsIgnored(string field, Func<KeyOffer, KeyOffer> forge)
+    internal void Offered_NotForTheOwnSeat_IsIgnored(string field, Func<KeyOffer, KeyOffer> forge)
     {
         _coordinator.Offer(1);
         var offer = Some.Offer(_coordinator.Leaders.Seats[0]);

@@ -5,11 +5,11 @@ public class ReorganisationAbortTests
 {
     private const int Lost = ReorganisationUnderTest.Lost;
 
-    public static TheoryData<RoundStage> BeforeAnySum => ReorganisationTests.BeforeAnySum;
+    public static TheoryData BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]
-    public void LeaderLost_PolicyAbort_AbortsTheRound(RoundStage stage)
+    internal void LeaderLost_PolicyAbort_AbortsTheRound(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage, ReorganisationUnderTest.Rules(Some.Care(LossPolicy.Abort)));
         AssertAborted(round.Lose(), "a leader was lost");

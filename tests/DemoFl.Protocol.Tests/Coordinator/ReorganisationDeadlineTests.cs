@@ -24,7 +24,7 @@ public class ReorganisationDeadlineTests
     [InlineData(RoundStage.Intersecting, 30)]
     [InlineData(RoundStage.Agreeing, 30)]
     [InlineData(RoundStage.Releasing, 30)]
-    public void Paused_PastTheRoundsOwnDeadline_GoesOnWaiting(RoundStage stage, int deadlineSeconds)
+    internal void Paused_PastTheRoundsOwnDeadline_GoesOnWaiting(RoundStage stage, int deadlineSeconds)
     {
         var round = new ReorganisationUnderTest(stage);
         round.Coordinator.Wait(TimeSpan.FromSeconds(deadlineSeconds - 1));

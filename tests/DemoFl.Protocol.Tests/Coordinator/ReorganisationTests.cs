@@ -3,12 +3,12 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>A leader is lost in the middle of a round and its slot is filled anew (DESIGN section 7, "A leader is lost").</summary>
 public class ReorganisationTests
 {
-    public static TheoryData<RoundStage> BeforeAnySum =>
-        [RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing];
+    public static TheoryData BeforeAnySum =>
+        new TheoryData<RoundStage>(RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]
-    public void LeaderLost_BeforeAnySum_JournalsTheTermThenPausesThenElectsOne(RoundStage stage)
+    internal void LeaderLost_BeforeAnySum_JournalsTheTermThenPausesThenElectsOne(RoundStage stage)
     {
         var effects = new ReorganisationUnderTest(stage).Lose();
         Assert.Equal([typeof(JournalEntry.TermOpened), typeof(ServerMessage.Paused), typeof(ServerMessage.ElectionOpened)], Kinds(effects));
@@ -21,7 +21,7 @@ public class ReorganisationTests
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]
-    public void Elected_BeforeItsOffer_IsOfferedTheSlotAndNobodyElseIsTold(RoundStage stage)
+    internal void Elected_BeforeItsOffer_IsOfferedTheSlotAndNobodyElseIsTold(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage);
         round.Lose();
@@ -63,7 +63,7 @@ public class ReorganisationTests
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]
-    public void Agreed_ByEverySurvivor_TellsAllAndSeatsTheNewSet(RoundStage stage)
+    internal void Agreed_ByEverySurvivor_TellsAllAndSeatsTheNewSet(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage).Asked();
         Assert.Empty(round.Agree(0));
@@ -87,7 +87,7 @@ public class ReorganisationTests
         Assert.Empty(round.Agree(0));
     }
 
-    public static TheoryData<string, int, Func<Replacement, Replacement>> ForeignAgreements => new()
+    public static TheoryData ForeignAgreements => new TheoryData<string, int, Func<Replacement, Replacement>>
     {
         { "of another survivor", 0, a => a },
         { "of the lost leader", ReorganisationUnderTest.Lost, a => a },
@@ -103,7 +103,7 @@ public class ReorganisationTests
 
     [Theory]
     [MemberData(nameof(ForeignAgreements))]
-    public void Agreed_ToAnythingElse_DoesNotCount(string what, int signer, Func<Replacement, Replacement> alter)
+    internal void Agreed_ToAnythingElse_DoesNotCount(string what, int signer, Func<Replacement, Replacement> alter)
     {
         var round = new ReorganisationUnderTest().Asked();
         round.Agree(0);

@@ -3,13 +3,13 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>What becomes of a round once a lost slot is filled: resealing, the next attempt, and what is left of the earlier one (DESIGN section 7).</summary>
 public class ResealingTests
 {
-    public static TheoryData<RoundStage> BeforeAnySum => ReorganisationTests.BeforeAnySum;
+    public static TheoryData BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
-    public static TheoryData<RoundStage> AfterTheUploads => [RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing];
+    public static TheoryData AfterTheUploads => new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
 
     [Theory]
     [MemberData(nameof(AfterTheUploads))]
-    public void Replaced_AfterTheUploads_AsksForHoldingsOfTheNextAttemptOnceAllHaveResealed(RoundStage stage)
+    internal void Replaced_AfterTheUploads_AsksForHoldingsOfTheNextAttemptOnceAllHaveResealed(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage);
         var effects = round.Replace();
@@ -26,7 +26,7 @@ public class ResealingTests
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]
-    public void Replaced_AllResealed_CommitsUnderTheNewSet(RoundStage stage)
+    internal void Replaced_AllResealed_CommitsUnderTheNewSet(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage);
         round.Replace();
@@ -94,7 +94,7 @@ public class ResealingTests
 
     [Theory]
     [MemberData(nameof(AfterTheUploads))]
-    public void EarlierAttempt_AnythingOfIt_ChangesNothing(RoundStage stage)
+    internal void EarlierAttempt_AnythingOfIt_ChangesNothing(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage);
         round.Replace();
@@ -111,7 +111,7 @@ public class ResealingTests
 
     [Theory]
     [MemberData(nameof(AfterTheUploads))]
-    public void LostLeader_ReportsWhatItStillHas_IsIgnored(RoundStage stage)
+    internal void LostLeader_ReportsWhatItStillHas_IsIgnored(RoundStage stage)
     {
         var round = new ReorganisationUnderTest(stage);
         round.Lose();

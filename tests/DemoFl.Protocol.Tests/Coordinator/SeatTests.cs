@@ -7,7 +7,7 @@ public class SeatTests
     [InlineData(ElectionMode.First)]
     [InlineData(ElectionMode.Appointed)]
     [InlineData(ElectionMode.Voted)]
-    public void LeadersAnnounced_InEveryMode_AreSeatedFirst(ElectionMode mode)
+    internal void LeadersAnnounced_InEveryMode_AreSeatedFirst(ElectionMode mode)
     {
         var coordinator = new CoordinatorUnderTest(Some.Rules(leaders: 1, mode));
         var effects = coordinator.ArriveAll(4);

@@ -53,7 +53,7 @@ public sealed class StatisticsTests
     [InlineData(1, TrainingStage.Variances)]
     [InlineData(2, TrainingStage.Training)]
     [InlineData(3, TrainingStage.Training)]
-    public void Resume_AfterSoManyCommits_GoesOnWithTheStageBehindThem(int committed, TrainingStage stage)
+    internal void Resume_AfterSoManyCommits_GoesOnWithTheStageBehindThem(int committed, TrainingStage stage)
     {
         // A round that was aborted used a number up, and no stage.
         var progress = new Standing(new Term(3), new Round(9), committed, Some.Hash("model"), 0.5, new Judgement(0.1, 1));

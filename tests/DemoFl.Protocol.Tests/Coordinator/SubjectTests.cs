@@ -274,7 +274,7 @@ public sealed class SubjectTests
     [InlineData(DeclineCause.Refused, false, true)]
     [InlineData(DeclineCause.Refused, true, false)]
     [InlineData(DeclineCause.TrainerFailed, false, false)]
-    public void Decline_OfANamedParty_EndsTheRunOnlyIfNeitherARetryNorAnotherQuestionHelps(DeclineCause cause, bool hasOther, bool ends)
+    internal void Decline_OfANamedParty_EndsTheRunOnlyIfNeitherARetryNorAnotherQuestionHelps(DeclineCause cause, bool hasOther, bool ends)
     {
         var without = hasOther ? new Abandonment(TimeSpan.FromHours(1), Ask("other", 1)) : null;
         var next = new NextStep.Ask(Ask("sum", 1, 0, 1, 3).Question with { Without = without });
@@ -328,7 +328,7 @@ public sealed class SubjectTests
     [Theory]
     [InlineData(DeclineCause.CallFailed, true)]
     [InlineData(DeclineCause.Refused, false)]
-    public void PosedQuestion_DeclinedAgainAndAgain_LeavesTheRunOpenOnlyForFailedCalls(DeclineCause second, bool staysOpen)
+    internal void PosedQuestion_DeclinedAgainAndAgain_LeavesTheRunOpenOnlyForFailedCalls(DeclineCause second, bool staysOpen)
     {
         var machine = BeginDriven();
         for (int call = 0; call <= Rules.MaxConsecutiveAborts && machine.AwaitsQuestion; call++)

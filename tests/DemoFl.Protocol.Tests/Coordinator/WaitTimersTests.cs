@@ -9,7 +9,7 @@ public sealed class WaitTimersTests
     [Theory]
     [InlineData(4, true, CoordinatorPhase.Electing)]
     [InlineData(1, false, CoordinatorPhase.Gathering)]
-    public void Gathering_WithPatience_PromisesToContinueOnlyWithEnoughParties(int nodes, bool continues, CoordinatorPhase after)
+    internal void Gathering_WithPatience_PromisesToContinueOnlyWithEnoughParties(int nodes, bool continues, CoordinatorPhase after)
     {
         var coordinator = new CoordinatorUnderTest(Rules);
         coordinator.ArriveAll(nodes);

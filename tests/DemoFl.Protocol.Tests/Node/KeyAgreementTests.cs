@@ -45,7 +45,7 @@ public class KeyAgreementTests
         Assert.Empty(_node.Hear(Some.Offers(Leaders)));
     }
 
-    public static TheoryData<string, Func<KeyOffer, KeyOffer>> Forgeries => new()
+    public static TheoryData Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "run", o => o with { Run = new RunId(9) } },
         { "term", o => o with { Term = new Term(9) } },
@@ -56,7 +56,7 @@ public class KeyAgreementTests
 
     [Theory]
     [MemberData(nameof(Forgeries))]
-    public void OffersPublished_OneIsNotTheSeats_AreNotAnswered(string field, Func<KeyOffer, KeyOffer> forge)
+    internal void OffersPublished_OneIsNotTheSeats_AreNotAnswered(string field, Func<KeyOffer, KeyOffer> forge)
     {
         _node.Hear(new ServerMessage.LeadersAnnounced(Leaders, new Round(1)));
         var offers = Some.Offers(Leaders).Offers;

@@ -99,11 +99,11 @@ public class LeaderReorganisationTests
         Assert.Empty(_leader.AskRelease(1));
     }
 
-    public static TheoryData<string, Func<KeyOffer, KeyOffer>> OtherOffers => ReplacementRefusalTests.OtherOffers;
+    public static TheoryData OtherOffers => ReplacementRefusalTests.OtherOffers;
 
     [Theory]
     [MemberData(nameof(OtherOffers))]
-    public void ReplacementAsked_OfferIsNotTheNewHolders_IsRefused(string field, Func<KeyOffer, KeyOffer> forge)
+    internal void ReplacementAsked_OfferIsNotTheNewHolders_IsRefused(string field, Func<KeyOffer, KeyOffer> forge)
     {
         var offer = Some.Offer(LeaderUnderTest.Next.Seats[1]);
         var effects = _leader.AskReplacement(offer: offer with { Offer = forge(offer.Offer) });

@@ -12,7 +12,7 @@ public class ReplacementRefusalTests
     private static readonly LeaderSet Next = PartyUnderTest.Next;
     private readonly PartyUnderTest _party = new PartyUnderTest().Submitted();
 
-    public static TheoryData<string, Func<Replacement, Replacement>> OtherAgreements => new()
+    public static TheoryData OtherAgreements => new TheoryData<string, Func<Replacement, Replacement>>
     {
         { "run", r => r with { Run = new RunId(9) } },
         { "round", r => r with { Round = r.Round.Next } },
@@ -26,7 +26,7 @@ public class ReplacementRefusalTests
 
     [Theory]
     [MemberData(nameof(OtherAgreements))]
-    public void Replaced_ASurvivorAgreedToAnother_IsRefused(string other, Func<Replacement, Replacement> alter)
+    internal void Replaced_ASurvivorAgreedToAnother_IsRefused(string other, Func<Replacement, Replacement> alter)
     {
         var replaced = PartyUnderTest.Replacement;
         var altered = replaced.Agreements[1] with { Replacement = alter(replaced.Agreements[1].Replacement) };
@@ -47,7 +47,7 @@ public class ReplacementRefusalTests
         AssertRefused(replaced with { Agreements = agreements }, "not every surviving leader", $"the word of {who} was enough");
     }
 
-    public static TheoryData<string, Func<KeyOffer, KeyOffer>> OtherOffers => new()
+    public static TheoryData OtherOffers => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "run", o => o with { Run = new RunId(9) } },
         { "term", o => o with { Term = Before.Term } },
@@ -59,7 +59,7 @@ public class ReplacementRefusalTests
 
     [Theory]
     [MemberData(nameof(OtherOffers))]
-    public void Replaced_OfferIsNotTheNewHolders_IsRefused(string field, Func<KeyOffer, KeyOffer> forge)
+    internal void Replaced_OfferIsNotTheNewHolders_IsRefused(string field, Func<KeyOffer, KeyOffer> forge)
     {
         // The survivors agree to the forgery: the party looks for itself.
         var replaced = PartyUnderTest.Replacement;

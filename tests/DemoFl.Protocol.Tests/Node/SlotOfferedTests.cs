@@ -73,7 +73,7 @@ public class SlotOfferedTests
     [Fact]
     public void SlotOffered_InARoundThatTheOwnerDeclined_IsDeclined() => AssertDeclined(Offer(Present(policy: new NodePolicy(MinKMin: 4))));
 
-    public static TheoryData<string, LeaderSet> OtherSets => new()
+    public static TheoryData OtherSets => new TheoryData<string, LeaderSet>
     {
         { "another's seat", Some.Replaced(Before, 1, holder: 4) },
         { "another's of the same process", Taken(holder: 4, incarnation: 0) },
@@ -85,7 +85,7 @@ public class SlotOfferedTests
 
     [Theory]
     [MemberData(nameof(OtherSets))]
-    public void SlotOffered_OfAnUnfitSet_IsDeclined(string what, LeaderSet leaders)
+    internal void SlotOffered_OfAnUnfitSet_IsDeclined(string what, LeaderSet leaders)
     {
         var effects = Offer(leaders: leaders);
         Assert.True(effects.TrueForAll(e => e is NodeEffect.Tell { Message: NodeMessage.LeaderRefused }), what);

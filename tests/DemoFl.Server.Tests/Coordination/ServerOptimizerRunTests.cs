@@ -20,7 +20,7 @@ public sealed class ServerOptimizerRunTests : IDisposable
     [InlineData(ServerMethod.Momentum)]
     [InlineData(ServerMethod.Adam)]
     [InlineData(ServerMethod.Yogi)]
-    public async Task SixRounds_InOneRunOrCutOffInTheMiddle_EndWithTheSameModel(ServerMethod method)
+    internal async Task SixRounds_InOneRunOrCutOffInTheMiddle_EndWithTheSameModel(ServerMethod method)
     {
         float[] whole = await RunAsync(_folder.Path, JobOf(method, 6), resume: false, rounds: 6);
 

@@ -42,7 +42,7 @@ public sealed class AbsentMemberTests : FolderTests
     [InlineData(null, "offline", true)]
     [InlineData(HoldKind.Approval, "its reason", true)]
     [InlineData(HoldKind.Refused, "refused: its reason", false)]
-    public void Participation_AMemberIsMissing_GivesItsReason(HoldKind? hold, string reason, bool isAwaited)
+    internal void Participation_AMemberIsMissing_GivesItsReason(HoldKind? hold, string reason, bool isAwaited)
     {
         using IdentityKey north = IdentityKey.Create(),
             harbour = IdentityKey.Create();

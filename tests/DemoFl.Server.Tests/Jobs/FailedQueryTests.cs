@@ -15,7 +15,7 @@ public sealed class FailedQueryTests : FolderTests
     [InlineData(true, JobState.Failed, false)]
     [InlineData(true, JobState.Stopped, true)]
     [InlineData(false, JobState.Failed, true)]
-    public async Task Store_JobEnds_KeepsItsSumsUnlessItIsAFailedQuery(bool isQuery, JobState end, bool keeps)
+    internal async Task Store_JobEnds_KeepsItsSumsUnlessItIsAFailedQuery(bool isQuery, JobState end, bool keeps)
     {
         var store = JobStore.Open(Folder["server"]);
         await store.AddAsync(new JobEntry { IsQuery = isQuery }, source: null, default);

@@ -131,7 +131,7 @@ public sealed class OrderTests : ValueTests
     [InlineData("3|1|2", 3, FieldType.Category)]
     [InlineData("dead|alive", 2, FieldType.Category)]
     [InlineData("2021-01-01|2020-01-01", 2, FieldType.Category)]
-    public void Describe_PandasCategorical_KeepsItsOrder(string declared, int used, FieldType expected)
+    internal void Describe_PandasCategorical_KeepsItsOrder(string declared, int used, FieldType expected)
     {
         var column = Categorical(declared.Split('|'), isOrdered: false, [.. Enumerable.Range(0, used)]);
         var metadata = new Dictionary<string, string> { ["pandas"] = "{}" };

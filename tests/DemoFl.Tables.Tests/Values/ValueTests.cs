@@ -5,13 +5,13 @@ namespace DemoFl.Tables.Tests.Values;
 /// <summary>Writes a column x beside a target y, and reads it by a schema. Cells are separated by bars.</summary>
 public abstract class ValueTests : FolderTests
 {
-    protected static TableSchema Schema(string properties) =>
+    private protected static TableSchema Schema(string properties) =>
         SchemaTests.Parse(
             $$"""{"fields": [{"name": "x", {{properties.Replace('\'', '"')}} }, {"name": "y", "type": "number"}], "target": "y"}"""
         );
 
     /// <summary>Infers a schema and passes it through its file form.</summary>
-    protected static TableSchema Describe(string path)
+    private protected static TableSchema Describe(string path)
     {
         var schema = TableDescription.Of(path, "y");
         var parsed = SchemaTests.Parse(schema.ToFileJson());
@@ -19,7 +19,7 @@ public abstract class ValueTests : FolderTests
         return parsed;
     }
 
-    protected static double[] Read(string path, TableSchema schema, TableMapping? mapping = null, int field = 0)
+    private protected static double[] Read(string path, TableSchema schema, TableMapping? mapping = null, int field = 0)
     {
         using var rows = SchemaRows.Open(path, schema, mapping);
         var values = new List<double>();
@@ -38,8 +38,8 @@ public abstract class ValueTests : FolderTests
         return Folder.Write("table.csv", Rows.Of("x\ty", all.Length * times, i => $"{all[i % all.Length]}\t{i}"));
     }
 
-    protected TableMapping Mapping(string json) => TableMapping.Read(Folder.Write("mapping.json", json.Replace('\'', '"')));
+    private protected TableMapping Mapping(string json) => TableMapping.Read(Folder.Write("mapping.json", json.Replace('\'', '"')));
 
     /// <summary>The proposed mapping, passed through its file.</summary>
-    protected TableMapping Proposed(string path, TableSchema schema) => Mapping(TableCheck.Of(path, schema).Mapping.ToJson());
+    private protected TableMapping Proposed(string path, TableSchema schema) => Mapping(TableCheck.Of(path, schema).Mapping.ToJson());
 }

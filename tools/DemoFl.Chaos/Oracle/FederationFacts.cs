@@ -45,7 +45,7 @@ internal sealed record FederationFacts(IReadOnlyList<CommittedRound> Committed, 
         var opened = events.Where(e => e.IsOpening).GroupBy(e => e.Round!.Value);
         var selected = opened.ToDictionary(g => g.Key, g => (int)g.Last().Line["parties"]!);
         var committed = new List<CommittedRound>();
-        RoundClosing? closing = null;
+        V1.RoundClosing? closing = null;
         foreach (var record in records)
         {
             closing = record.RoundClosing ?? closing;

@@ -5,8 +5,7 @@ using DemoFl.Ledger;
 namespace DemoFl.Jobs;
 
 /// <summary>Derives a ledger's task, data and terms from job settings.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class LedgerJob
+internal static class LedgerJob
 {
     /// <summary>The tabular task; null without a schema.</summary>
     /// <exception cref="SettingsException">A ledger does not support the task.</exception>

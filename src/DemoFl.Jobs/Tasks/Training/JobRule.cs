@@ -4,7 +4,7 @@ namespace DemoFl.Jobs;
 
 /// <summary>A job's aggregation rule.</summary>
 /// <param name="OfVectors">The rule over individual updates; the mean for group median and FLTrust.</param>
-public sealed record JobRule(AggregationRule OfVectors)
+internal sealed record JobRule(AggregationRule OfVectors)
 {
     /// <summary>Number of groups for the group median; 0 for none.</summary>
     public int Groups { get; init; }

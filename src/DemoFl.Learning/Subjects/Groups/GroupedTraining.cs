@@ -11,8 +11,7 @@ namespace DemoFl.Learning;
 /// <param name="training">The task that applies the aggregated step.</param>
 /// <param name="rules">The job's rules, with the number of groups.</param>
 /// <param name="patience">The time a party may be absent before its group is dropped.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rules, TimeSpan patience) : IRoundSubject
+internal sealed class GroupedTraining(IRoundSubject training, CoordinatorRules rules, TimeSpan patience) : IRoundSubject
 {
     private const string NoEvaluation =
         "under group-median the trainers' separate evaluation is never called, because a party answers only with its group";

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// disjoint groups, because the difference of two overlapping sums would expose individual parties.
 /// </summary>
 /// <param name="watch">The party's checks on the run.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RollCall(TrainingWatch watch) : IPartySubject
+internal sealed class RollCall(TrainingWatch watch) : IPartySubject
 {
     /// <summary>The task's name.</summary>
     public const string Subject = "roll-call";

@@ -5,8 +5,7 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="clip">The L2 clipping norm.</param>
 /// <param name="isWhole">Whether to clip the party's mean instead of each row.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClippedSum(double clip, bool isWhole)
+internal sealed class ClippedSum(double clip, bool isWhole)
 {
     /// <summary>The clipping norm in fixed point, fine enough that discrete Gaussian noise behaves like continuous noise.</summary>
     public const int Steps = GaussianRounds.Sensitivity / 2;

@@ -8,8 +8,7 @@ namespace DemoFl.Learning;
 /// <param name="model">The model architecture.</param>
 /// <param name="rows">The party's rows, raw or scaled by public bounds. No row may depend on another.</param>
 /// <param name="spending">A privacy budget to charge when the party is used outside a node; null in a node, whose gate charges.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spending = null) : IPartySubject
+internal sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spending = null) : IPartySubject
 {
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// Simulates <see cref="PrivateTraining"/> in process, without masks or leaders, to measure the effect of its noise. Thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PrivateRehearsal
+internal static class PrivateRehearsal
 {
     private const int BytesAhead = 4096;
 

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// party changes the sum only by its own contribution. With preprocessing, the first rounds estimate column means, because centred features
 /// converge much faster. Each later round is a gradient step.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrivateRounds
+internal sealed class PrivateRounds
 {
     /// <summary>The first step's size when the noise norm equals the maximum gradient norm. Larger values give worse models.</summary>
     private const double Reach = 2.5;

@@ -9,8 +9,7 @@ namespace DemoFl.Learning;
 /// <param name="rules">The job's rules, with noise parameters.</param>
 /// <param name="model">The model architecture.</param>
 /// <param name="heldOut">The server's own evaluation rows, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset? heldOut = null) : IRoundSubject
+internal sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset? heldOut = null) : IRoundSubject
 {
     /// <summary>The task name of its rounds.</summary>
     public const string Subject = "private-training";

@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// Preprocessing from the schema's public bounds, which reveals nothing about the rows. Numbers are scaled to [-1, 1], and missing values
 /// are imputed with the midpoint.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PublicBounds
+internal static class PublicBounds
 {
     private const int MaxScaled = 100;
 

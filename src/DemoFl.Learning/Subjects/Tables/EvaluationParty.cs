@@ -8,8 +8,7 @@ namespace DemoFl.Learning;
 /// <param name="task">The learning task.</param>
 /// <param name="model">The job's model specification.</param>
 /// <param name="heldOut">The party's held-out rows; may be empty.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EvaluationParty(TableTask task, string model, Dataset heldOut) : IPartySubject
+internal sealed class EvaluationParty(TableTask task, string model, Dataset heldOut) : IPartySubject
 {
     private readonly Model _model = task.Build(model);
     private readonly FederatedMetrics _metrics = new(task.Objective);

@@ -3,7 +3,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning;
 
 /// <summary>A trained tabular model that carries its schema and predicts new rows. Thread-safe.</summary>
-public interface ITableModel
+internal interface ITableModel
 {
     /// <summary>The target and features that the model was trained on.</summary>
     TableTask Task { get; }

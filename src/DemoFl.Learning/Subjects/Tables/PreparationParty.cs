@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// <summary>Party side of preprocessing: local sums for standardisation and local counts for imputation.</summary>
 /// <param name="task">The learning task.</param>
 /// <param name="rows">The party's training rows.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubject
+internal sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubject
 {
     private readonly TableImputation _filling = new(task);
 

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// A trained tabular model with its schema. New rows are preprocessed like the training rows, however their file names and formats the
 /// columns. Thread-safe.
 /// </summary>
-public sealed class TableModel : ITableModel
+internal sealed class TableModel : ITableModel
 {
     /// <summary>Rows per prediction batch.</summary>
     private const int BlockRows = 4_096;

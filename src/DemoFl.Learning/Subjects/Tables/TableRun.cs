@@ -12,8 +12,7 @@ namespace DemoFl.Learning;
 /// <param name="model">The model architecture.</param>
 /// <param name="heldOut">The server's own evaluation rows, or null.</param>
 /// <param name="isJudgedByOwners">Whether to run the federated evaluation phase.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model, Dataset? heldOut = null, bool isJudgedByOwners = true)
+internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model model, Dataset? heldOut = null, bool isJudgedByOwners = true)
     : IRoundSubject
 {
     /// <summary>Task name of the preprocessing round.</summary>

@@ -11,7 +11,7 @@ namespace DemoFl.Learning;
 /// A tabular learning task shared by all owners: schema, loss and class weights. It is announced to each node, signed with every round and
 /// stored in the model file. Immutable.
 /// </summary>
-public sealed class TableTask
+internal sealed class TableTask
 {
     /// <summary>The task's key in a model file's metadata.</summary>
     public const string Fact = "table";

@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// What a stage does not change in a standardised model: the columns' scale in training, and everything else before it. A trainer's own layer may
 /// do something to it all the same; the update must not.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FixedColumns
+internal sealed class FixedColumns
 {
     private readonly int _length;
 

@@ -3,7 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>Implemented by a trainer that can answer evaluation rounds. Never called while the trainer trains.</summary>
-public interface IValidator
+internal interface IValidator
 {
     /// <summary>Whether the party has validation data. Without, it declines evaluation rounds.</summary>
     bool HasValidationData { get; }

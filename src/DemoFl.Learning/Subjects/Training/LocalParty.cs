@@ -6,8 +6,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// Party side of training with the built-in models: computes column statistics and trains on the local examples. Not thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LocalParty
+internal sealed class LocalParty
 {
     private readonly string _name;
     private readonly Model _model;

@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// What a party draws in a round follows from the job's seed, the round and the party's name, so that a run with the same names and data trains
 /// the same whatever its keys and leaders.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class PartySeed
+internal static class PartySeed
 {
     /// <summary>Of one party in one round.</summary>
     public static ulong Of(RoundSpec spec, string party)

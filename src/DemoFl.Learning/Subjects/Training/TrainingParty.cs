@@ -8,8 +8,7 @@ namespace DemoFl.Learning;
 /// <param name="train">Trains in place, from W_t to W_i.</param>
 /// <param name="watch">Validates rounds against the public rules and the run's history.</param>
 /// <param name="spares">The pool of large arrays.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrainingParty(
+internal sealed class TrainingParty(
     Func<Memory<float>, RoundSpec, CancellationToken, Task<TrainingResult>> train,
     TrainingWatch watch,
     SpareVectors spares

@@ -9,8 +9,7 @@ namespace DemoFl.Learning;
 /// <param name="rules">The job's rules, with the run's id.</param>
 /// <param name="model">The model architecture; null if only the nodes' trainers know it.</param>
 /// <param name="heldOut">The evaluation dataset, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrainingRun(CoordinatorRules rules, Model? model = null, Dataset? heldOut = null) : IRoundSubject
+internal sealed class TrainingRun(CoordinatorRules rules, Model? model = null, Dataset? heldOut = null) : IRoundSubject
 {
     /// <summary>A custom strategy; null for federated averaging or the job's server optimiser.</summary>
     public IStrategy? Strategy { get; init; }

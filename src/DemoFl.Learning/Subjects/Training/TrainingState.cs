@@ -4,7 +4,7 @@ using DemoFl.Sharing;
 namespace DemoFl.Learning;
 
 /// <summary>The state of a training run: the global model and the server-only state.</summary>
-public class TrainingState : SubjectState
+internal class TrainingState : SubjectState
 {
     /// <summary>Wraps a model without copying it.</summary>
     /// <param name="model">W_t as float32 bytes, not changed afterwards.</param>

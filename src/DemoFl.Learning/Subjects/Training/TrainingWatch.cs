@@ -4,8 +4,7 @@ namespace DemoFl.Learning;
 
 /// <summary>A party's checks on the server's training rounds, for the lifetime of one connection.</summary>
 /// <param name="earlier">The previous connection's instance, or null.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TrainingWatch(TrainingWatch? earlier = null)
+internal sealed class TrainingWatch(TrainingWatch? earlier = null)
 {
     private readonly StatisticsOrder _statistics = earlier?._statistics ?? new();
 

@@ -2,8 +2,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>The stored facts about the parties of a run's sums, which a restart or a failover must not lose. Immutable.</summary>
 /// <param name="Parties">The fixed set, or else every party that has a group or has been in a sum.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PartyRecord(ValueList<RecordedParty> Parties)
+internal sealed record PartyRecord(ValueList<RecordedParty> Parties)
 {
     /// <summary>Whether every sum is over exactly these parties.</summary>
     public bool IsFixed { get; init; }
@@ -59,8 +58,7 @@ public sealed record PartyRecord(ValueList<RecordedParty> Parties)
 /// <summary>One party of a <see cref="PartyRecord"/>.</summary>
 /// <param name="Node">The party.</param>
 /// <param name="Name">Its name, for messages while it is absent.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RecordedParty(NodeId Node, string Name)
+internal sealed record RecordedParty(NodeId Node, string Name)
 {
     /// <summary>The group with which the party is sampled; 0 for none.</summary>
     public int Group { get; init; }

@@ -54,7 +54,7 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
     [InlineData(Layout.Plain, 3, 64, "has no leaders")]
     [InlineData(Layout.Masked, 2, 64, "lets parties drop out")]
     [InlineData(Layout.Masked, 3, 32, "words of 64 bits")]
-    public void Objection_RoundThatIsNoExactSecureSumOfAll_IsRefused(Layout layout, int kMin, int ringBits, string? words) =>
+    internal void Objection_RoundThatIsNoExactSecureSumOfAll_IsRefused(Layout layout, int kMin, int ringBits, string? words) =>
         Assert.Matches(words ?? "^$", new FunctionsParty(calls: null).Objection(OrderOf(layout, kMin, ringBits)) ?? "");
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class PrivateRoundsTests
     [InlineData(PrivacyUnit.Record, 0.5)]
     [InlineData(PrivacyUnit.Record, 1e6)]
     [InlineData(PrivacyUnit.Owner, 0.5)]
-    public void AddTo_AnotherRowInPlaceOfOne_MovesTheSumByNoMoreThanSaid(PrivacyUnit unit, double clip)
+    internal void AddTo_AnotherRowInPlaceOfOne_MovesTheSumByNoMoreThanSaid(PrivacyUnit unit, double clip)
     {
         var terms = new NoiseTerms(1_000_000, 10, clip, unit) { Middles = 2 };
         float[][] rows =

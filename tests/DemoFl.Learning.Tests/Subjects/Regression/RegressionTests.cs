@@ -73,7 +73,7 @@ public sealed class RegressionTests : InMemoryFolderTests
 
     [Theory]
     [MemberData(nameof(KnownAnswers))]
-    public async Task Regression_OfEachFamily_EqualsStatsmodelsOnPooledRows(
+    internal async Task Regression_OfEachFamily_EqualsStatsmodelsOnPooledRows(
         string target,
         RegressionFamily family,
         double[] values,
@@ -248,7 +248,7 @@ public sealed class RegressionTests : InMemoryFolderTests
     [InlineData("cost", RegressionFamily.Binomial, null, "The family binomial is for two categories, and the target 'cost' has numbers.")]
     [InlineData("sick", RegressionFamily.Poisson, null, "The family poisson is for numbers, and the target 'sick' has 2 categories.")]
     [InlineData("sick", null, "age,height", "'height' is no input that a regression can use; the schema has age, weight, ward, smoker.")]
-    public void Begin_WhatDoesNotGoTogether_SaysWhy(string target, RegressionFamily? family, string? columns, string message) =>
+    internal void Begin_WhatDoesNotGoTogether_SaysWhy(string target, RegressionFamily? family, string? columns, string message) =>
         Assert.Equal(
             message,
             Assert
