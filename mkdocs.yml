@@ -123,7 +123,6 @@ nav:
       - develop/learning.md
       - develop/ledger-and-market.md
       - develop/operation.md
-      - develop/compatibility.md
       - develop/formats.md
       - develop/records.md
       - develop/python.md
@@ -132,6 +131,5 @@ nav:
       - develop/job-code.md
       - develop/site-functions.md
       - develop/extending.md
-      - develop/csharp-libraries.md
       - develop/testing.md
       - develop/releasing.md

@@ -12,7 +12,7 @@ internal sealed partial class Guide
     public static readonly string StandIns = Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Deployment", "StandIns");
 
     /// <summary>The pages that install or upgrade a deployment.</summary>
-    public static readonly string Page = Read("deployment.md") + Read("upgrading.md") + Read("overlays.md");
+    public static readonly string Page = Read("deployment.md") + Read("../../CHANGELOG.md") + Read("overlays.md");
 
     private readonly TemporaryFolder _folder;
 

@@ -36,19 +36,7 @@ public sealed class ReferenceTests
     public void PythonCodes_IsUpToDate() => GeneratedPage.Verify("../src/python/demofl/_codes.py", DiagnosticsPage.WritePython());
 
     [Fact]
-    public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.WriteSdk());
-
-    /// <summary>The entries are not committed. <c>scripts/site</c> runs this test for their file.</summary>
-    [Fact]
-    public void Page_CSharpLibraries_IsWrittenForTheSite()
-    {
-        string entries = CSharpPage.WriteLibraries();
-        Assert.Contains("### JobFile", entries, StringComparison.Ordinal);
-
-        string folder = Path.Combine(Repository.Root, "artifacts", "reference");
-        Directory.CreateDirectory(folder);
-        File.WriteAllText(Path.Combine(folder, "csharp-libraries.md"), entries);
-    }
+    public void Page_CSharpApi_IsUpToDate() => GeneratedPage.Verify("reference/csharp-api.md", CSharpPage.Write());
 
     [Fact]
     public void Page_PolicyKeys_IsUpToDate()
