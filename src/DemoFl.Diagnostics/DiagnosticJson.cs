@@ -63,7 +63,7 @@ internal sealed class DiagnosticJson : JsonConverter<Diagnostic>
         return result;
     }
 
-    /// <summary>The diagnostics of a result. An earlier release's has only texts, which get the general code.</summary>
+    /// <summary>The diagnostics of a result. If it has only texts, they get the general code.</summary>
     public static Diagnostic[] ListIn(JsonNode? result)
     {
         var fields = result as JsonObject;

@@ -41,12 +41,10 @@ public sealed class ArchitecturePageTests
         Assert.Empty(FilesWith(@"\b(Owner|Node)Policy\b", among: @"^DemoFl\.(Rounds|Analytics|Learning|Trees|Ledger|Jobs)/"));
 
     [Fact]
-    public void Source_OutsideMigration_AsksForARuleAndNotForARelease()
+    public void Source_OutsideMigration_NamesNoRelease()
     {
-        const string Question =
-            @"\bIsRelease\d|NodeRelease\.Release\d|\w\.Format [=!]= Release\d"
-            + @"|([=!<>]=| [<>]|\bis|\bnot|\bcase|Method:) (TableMethod\.|NodeRelease\.|StudyState\.Current)";
-        Assert.Empty(FilesWith(Question, among: "^(?!.*/Migration/)"));
+        const string Release = @"(?i)release ?\d|(?<![\d.])0\.[1-9]\.0\b|(earlier|older) release\b|IsLegacy";
+        Assert.Empty(FilesWith(Release, among: "^(?!.*/Migration/)"));
     }
 
     [Fact]

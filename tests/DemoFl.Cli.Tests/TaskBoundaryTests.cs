@@ -16,7 +16,7 @@ public sealed partial class TaskBoundaryTests
         "DemoFl.Coordinator/Checks/", // Training's own: only its definition creates them.
         "DemoFl.Node/ITrainer.cs",
         "/JobEntry.cs",
-        "/Compatibility/",
+        "/Migration/",
         "/obj/",
     ];
 

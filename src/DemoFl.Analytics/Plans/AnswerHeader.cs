@@ -43,7 +43,8 @@ internal static class AnswerHeader
     private static string TextOf(SiteFault fault) =>
         fault switch
         {
-            SiteFault.Unfit => "the table cannot be read or does not fit the schema (the node's output has the details)",
+            SiteFault.Unfit => "the table cannot be read or does not fit the schema, for example because of an undeclared code such as "
+                + "-999 (the node's output names the column and the fix)",
             SiteFault.Refused => "the values do not suit the question, such as an event other than 0 and 1 or a negative time "
                 + "(the node's output has the reason)",
             _ => "the table has changed, or the approval was revoked or no longer covers the answer (submit the plan again)",

@@ -8,7 +8,6 @@ internal sealed class DiagnosticEvents
     [
         TrainingCodes.ScalesNoisy,
         TrainingCodes.ScalesApproximate,
-        TrainingCodes.ScalesUnprotected,
         TrainingCodes.FeatureTooSparse,
     ];
 

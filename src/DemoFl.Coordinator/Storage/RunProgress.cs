@@ -44,7 +44,9 @@ internal sealed record RunProgress(
         var progress = Replay(records, path);
         return records[0].RunCreated.Job == job.Text
             ? progress
-            : throw new InvalidDataException($"{path} belongs to another job.\n  there: {records[0].RunCreated.Job}\n  here:  {job.Text}");
+            : throw new InvalidDataException(
+                $"{path} belongs to another job.\n  there: {records[0].RunCreated.Job}\n  here:  {job.Text}\n"
+                    + "Resume with the original settings, or start the job again with `demofl job retry` or in a new folder.");
     }
 
     /// <summary>The journal read from its beginning, of whatever job.</summary>

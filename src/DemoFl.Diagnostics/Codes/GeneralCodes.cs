@@ -26,13 +26,6 @@ internal static class GeneralCodes
         "Start a new run to use the changed file."
     );
 
-    public static readonly DiagnosticCode SchemaReadAsBefore = new(
-        "schema-read-as-before",
-        Analyst,
-        "A run that an earlier release began resumes without the schema properties that were ignored then.",
-        "Start a new run to apply them."
-    );
-
     public static readonly DiagnosticCode LocalKeyUnused = new(
         "local-key-unused",
         Analyst,
@@ -68,5 +61,5 @@ internal static class GeneralCodes
     };
 
     /// <summary>A warning that arrives as a text alone. Nothing else tells it from another, so the text is its subject too.</summary>
-    public static Diagnostic OfText(string text) => EarlierWarnings.Recognise(text) ?? Uncoded.Of(text.TrimEnd('.'), text);
+    public static Diagnostic OfText(string text) => StoredWarnings.Recognise(text) ?? Uncoded.Of(text.TrimEnd('.'), text);
 }

@@ -109,9 +109,8 @@ internal static class LedgerCodes
     public static readonly DiagnosticCode StepFallback = new(
         "ledger-step-fallback",
         Analyst,
-        "The ledger uses the schedule `sqrt`, which often does not converge, because an earlier release began it, or because a peer "
-            + "is offline, has other settings or runs an earlier release.",
-        "Upgrade all parties, and start a new ledger."
+        "A stored ledger with a decaying epsilon keeps the schedule `sqrt`, which often does not converge.",
+        "Start a new ledger."
     );
 
     public static readonly DiagnosticCode BlocksMissing = new(

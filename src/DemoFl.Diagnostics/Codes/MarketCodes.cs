@@ -29,8 +29,7 @@ internal static class MarketCodes
     public static readonly DiagnosticCode FewSteps = new(
         "sale-few-steps",
         Analyst,
-        "An order with d inputs has fewer than 8 + 8√d steps, or fewer than 70 if an earlier release takes part. The model may be "
-            + "much worse than least squares.",
+        "An order with d inputs has fewer than 8 + 8√d steps. The model may be much worse than least squares.",
         "Order more steps or fewer features, or set a quality threshold."
     );
 

@@ -119,13 +119,6 @@ internal static class NodeCodes
         "Report those metrics from the trainer, or correct the names in the job."
     );
 
-    public static readonly DiagnosticCode WeakerRoundsAnswered = new(
-        "weaker-rounds-answered",
-        Owner,
-        "The job uses rounds without a protection level, which lack some rules of level strict.",
-        "Set `level` in the node's policy to refuse such rounds."
-    );
-
     public static readonly DiagnosticCode DatasetChangedInJob = new(
         "dataset-changed-in-job",
         Owner,
@@ -293,13 +286,6 @@ internal static class NodeCodes
         Owner,
         "The node cannot remove the approval of a job that has ended.",
         "Check that the node can read and write its state folder."
-    );
-
-    public static readonly DiagnosticCode FinalModelNotSent = new(
-        "final-model-not-sent",
-        Owner,
-        "The server is of an earlier release and sends no final model, so `--keep-model` has no effect.",
-        "Have the server upgraded."
     );
 
     public static readonly DiagnosticCode FinalModelNotSaved = new(

@@ -147,13 +147,6 @@ internal static class ServerCodes
         "Replace the token's file on every server, and restart each."
     );
 
-    public static readonly DiagnosticCode AdminTokensDiffer = new(
-        "admin-tokens-differ",
-        Operator,
-        "The servers' admin tokens differ, and cannot be shared while one server runs an earlier release.",
-        "Give all servers the same token file, or upgrade that server."
-    );
-
     public static readonly DiagnosticCode RemovalMissed = new(
         "server-removal-missed",
         Operator,
@@ -180,13 +173,6 @@ internal static class ServerCodes
         Operator,
         "`demofl health` found a server that is not healthy, while another one is.",
         "Check that server's log, and restart it if it is down."
-    );
-
-    public static readonly DiagnosticCode NoUploads = new(
-        "server-takes-no-uploads",
-        Analyst,
-        "The server runs an earlier release, and reads the job's files from its own disk.",
-        "Upgrade the server, or check that it has the same files at the same paths."
     );
 
     public static readonly DiagnosticCode SumsRemain = new(

@@ -19,13 +19,6 @@ internal static class StudyCodes
         "Remove the cause that the text gives, and ask again."
     );
 
-    public static readonly DiagnosticCode LegacyQueryRounds = new(
-        "legacy-query-rounds",
-        Analyst,
-        "A node or the stored run is of an early release, so the query used rounds that lack rules of level `strict`.",
-        "Upgrade every node, and start a new query."
-    );
-
     public static readonly DiagnosticCode SitesWithoutRows = new(
         "sites-without-rows",
         Analyst,
@@ -105,16 +98,6 @@ internal static class StudyCodes
         "If it does, write the event with `%in%`, which is false for a blank. If not, filter those rows out with `not missing(x)`."
     );
 
-    public static readonly DiagnosticCode MissingRowsUnchecked = new(
-        "missing-rows-unchecked",
-        Analyst,
-        "A node is of an earlier release, so the rows that are left out for missing values were not compared with the others.",
-        "Upgrade every node, and ask again."
-    )
-    {
-        Severity = DiagnosticSeverity.Note,
-    };
-
     public static readonly DiagnosticCode PlanFilterReplaced = new(
         "plan-filter-replaced",
         Analyst,
@@ -156,16 +139,15 @@ internal static class StudyCodes
     public static readonly DiagnosticCode QuartilesCoarse = new(
         "quartiles-coarse",
         Analyst,
-        "Table 1 shows a quartile as a range, because the counts have noise, a node is of an earlier release, or the search for it "
-            + "ran out of rounds.",
-        "Ask in a plan or at level `audited`, with every node upgraded. Otherwise report the range."
+        "Table 1 shows a quartile as a range, because the counts have noise, or the search for it ran out of rounds.",
+        "Ask in a plan or at level `audited`. Otherwise report the range."
     );
 
     public static readonly DiagnosticCode CohortFlowWithheld = new(
         "cohort-flow-withheld",
         Analyst,
-        "A question with a filter has no cohort flow, because a node or a plan's approval is of an earlier release.",
-        "Upgrade every node. For a plan, change its `purpose`, so that the owners are asked again."
+        "A question with a filter has no cohort flow, because the request that an owner approved for its plan did not mention one.",
+        "Change the plan's `purpose`, so that the owners are asked again."
     )
     {
         Severity = DiagnosticSeverity.Note,
@@ -189,7 +171,7 @@ internal static class StudyCodes
     public static readonly DiagnosticCode NotationReadOtherwise = new(
         "notation-read-otherwise",
         Analyst,
-        "A job or model that an earlier release began reads a part of a formula or expression otherwise than R does.",
+        "A stored job or model reads a part of a formula or expression otherwise than R does.",
         "Use the spelling that the text gives, and start a new job. The stored job or model keeps its reading."
     );
 
@@ -301,13 +283,6 @@ internal static class StudyCodes
         "Add `strata(site)` to the propensity model. If it has that, adjust for the named columns in the outcome model."
     );
 
-    public static readonly DiagnosticCode PropensityPooled = new(
-        "propensity-pooled",
-        Analyst,
-        "A node or the stored run is of an earlier release, so a model that compares within sites has weights that ignore the site.",
-        "Upgrade every node, and ask again."
-    );
-
     public static readonly DiagnosticCode PropensityWeightsTruncated = new(
         "propensity-weights-truncated",
         Analyst,
@@ -400,13 +375,6 @@ internal static class StudyCodes
         Owner,
         "The node refuses a job although its filter is approved. The analyst is told only that the filter lacks approval.",
         "Remove the cause that the text gives, or agree on another filter."
-    );
-
-    public static readonly DiagnosticCode EarlierFormatAnswered = new(
-        "earlier-study-format",
-        Owner,
-        "The server has chosen a study format without the linear test, as it must while a node of an earlier release takes part.",
-        "Have the server and all nodes upgraded. Once these sites have answered in a later format, this one needs your approval."
     );
 
     public static readonly DiagnosticCode DatasetsOverlap = new(

@@ -16,7 +16,7 @@ internal static partial class TrainingCodes
         "metric-uncounted",
         Analyst,
         "A round does not reveal a metric that a party lacks, because no earlier round had counted `k-min` others. That happens in the "
-            + "first round of clipped averaging, after a restart, with a `fraction` below 1, and with nodes of an earlier release.",
+            + "first round of clipped averaging, after a restart, and with a `fraction` below 1.",
         "Let every trainer report the metric."
     )
     {
@@ -32,13 +32,6 @@ internal static partial class TrainingCodes
     {
         Severity = DiagnosticSeverity.Note,
     };
-
-    public static readonly DiagnosticCode MetricExposed = new(
-        "metric-exposed",
-        Analyst,
-        "Nodes of an earlier release send zeros for a metric that they lack, so the total can reveal the other parties' own figures.",
-        "Upgrade the nodes, or let every trainer report the metric."
-    );
 
     public static readonly DiagnosticCode EvaluationWithheld = new(
         "evaluation-withheld",
@@ -78,20 +71,6 @@ internal static partial class TrainingCodes
         Owner,
         "A job's sites differ by fewer than `k-min` from those of an earlier job on this data, which can reveal those sites' parts.",
         "Set `fixed-parties: true` in the policy to be asked before the node joins such a job."
-    );
-
-    public static readonly DiagnosticCode FixedPartiesUnsigned = new(
-        "fixed-parties-unsigned",
-        Owner,
-        "The policy has `fixed-parties`, but the signed requests do not state them, so the other sites may not have been told.",
-        "Ask the organiser to upgrade the server and all nodes."
-    );
-
-    public static readonly DiagnosticCode CodeTermsUnsigned = new(
-        "code-terms-unsigned",
-        Owner,
-        "Code that was approved under an earlier release runs in rounds that do not sign its terms, so other sites may run other code.",
-        "Ask the organiser to upgrade the server and all nodes, and set `signed-code: true` in the policy."
     );
 
     public static readonly DiagnosticCode ExposedByJobs = new(

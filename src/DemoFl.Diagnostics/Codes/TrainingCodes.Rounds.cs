@@ -58,35 +58,6 @@ internal static partial class TrainingCodes
         "Lower `heartbeat` or `missed-beats`, or raise `close-deadline`."
     );
 
-    public static readonly DiagnosticCode EarlierNodesAveraging = new(
-        "earlier-nodes-averaging",
-        Analyst,
-        "Nodes of an earlier release are connected, so updates are clipped, weights are capped at `max-samples` and parties do not "
-            + "evaluate.",
-        "Upgrade the named nodes."
-    );
-
-    public static readonly DiagnosticCode EarlierNodesMethod = new(
-        "earlier-nodes-method",
-        Analyst,
-        "Nodes of an earlier release are connected, so the job uses an earlier method, whose drawback the text names.",
-        "Upgrade the named nodes, and start a new run."
-    );
-
-    public static readonly DiagnosticCode EarlierNodeDurations = new(
-        "earlier-node-durations",
-        Analyst,
-        "A node of an earlier release reads typed durations as seconds, and not in the schema's unit.",
-        "If its table has such a column, upgrade the node and start a new run."
-    );
-
-    public static readonly DiagnosticCode EarlierNodeKeys = new(
-        "earlier-node-keys",
-        Analyst,
-        "A node of an earlier release lacks ML-KEM. Its keys are not post-quantum, so recorded messages could be decrypted later.",
-        "Upgrade the node, or set `hybrid-keys: true` to reject such nodes."
-    );
-
     public static readonly DiagnosticCode CoordinatorDiskLow = new(
         "coordinator-disk-low",
         Analyst,

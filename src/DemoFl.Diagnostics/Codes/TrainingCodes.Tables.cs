@@ -20,13 +20,6 @@ internal static partial class TrainingCodes
         "Give the column a `center` and a `scale` in the schema."
     );
 
-    public static readonly DiagnosticCode ScalesUnprotected = new(
-        "scales-unprotected",
-        Analyst,
-        "The columns were measured without the rules of level `strict`, because a node of an earlier release takes part.",
-        "Upgrade every node."
-    );
-
     public static readonly DiagnosticCode FeatureTooSparse = new(
         "feature-too-sparse",
         Analyst,
@@ -44,14 +37,6 @@ internal static partial class TrainingCodes
     {
         Severity = DiagnosticSeverity.Note,
     };
-
-    public static readonly DiagnosticCode RareCategoriesExposed = new(
-        "rare-categories-exposed",
-        Analyst,
-        "Rare categories are not merged, because a node of an earlier release cannot count them. Training can reveal the outcome of a "
-            + "category's only person.",
-        "Upgrade every node and start a new run, or remove rare categories from the schema."
-    );
 
     public static readonly DiagnosticCode FeatureConstant = new(
         "feature-constant",

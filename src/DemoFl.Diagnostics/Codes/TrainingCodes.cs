@@ -73,7 +73,7 @@ internal static partial class TrainingCodes
         "party-exposed",
         Analyst,
         "A party was lost or joined, so a difference of sums can cover fewer than `k-min` parties, this one among them.",
-        "Set `on-party-lost` to `wait`, or set an `epsilon`. Tell the owner if that node is of an earlier release or does not return."
+        "Set `on-party-lost` to `wait`, or set an `epsilon`. Tell the owner if that node does not return."
     );
 
     public static readonly DiagnosticCode SamplingExposes = new(

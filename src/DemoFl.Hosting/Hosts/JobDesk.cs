@@ -17,7 +17,7 @@ internal sealed class JobDesk : IJobDesk
     ParsedJob IJobDesk.Read(IReadOnlyDictionary<string, string> settings) => Parse(settings, ValuesOf);
 
     ParsedJob IJobDesk.ReadUpload(IReadOnlyDictionary<string, string> settings) =>
-        Parse(settings, sent => SubmittedExpressions.Apply(AsWritten(sent)));
+        Parse(settings, sent => SubmittedExpressions.Apply(RuleKey.RequireOwnRootData(AsWritten(sent))));
 
     private static ParsedJob Parse(IReadOnlyDictionary<string, string> settings, Func<IReadOnlyDictionary<string, string>, JobValues> read)
     {

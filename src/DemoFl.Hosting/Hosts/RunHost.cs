@@ -50,7 +50,7 @@ internal static class RunHost
 
         Relay.Job Make(JobValues settings)
         {
-            var job = JobFactory.Make(settings);
+            var job = JobFactory.Make(ready.Settings.IsLocalRun ? settings : RuleKey.RequireOwnRootData(settings));
             job = job with { Submission = new() { GivenKeys = givenKeys ?? job.Submission.GivenKeys } };
             job = ready.Settings.IsLocalRun ? job : job.WithoutDefaultTestSet(values.Given.Keys);
             testRows = TestRowsOf(job, settings);

@@ -16,7 +16,6 @@ internal sealed partial class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, HashSet<NodeId>> _reaches = new();
     private readonly ConcurrentDictionary<NodeId, long> _lastHeard = new();
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
-    private readonly ConcurrentDictionary<NodeId, uint> _ledgerSteps = new();
     private readonly Func<Peer, PeerLink> _open;
     private readonly EnvelopeQueue _queue;
     private readonly NodeMailbox _mailbox;
@@ -52,12 +51,6 @@ internal sealed partial class PeerNetwork : IAsyncDisposable
 
     /// <summary>What this member tells the others of their agreement; set before <see cref="Start"/>, and null where nobody asks.</summary>
     public Func<(long Agreed, bool Counts)>? Agreement { get; set; }
-
-    /// <summary>This member's <see cref="V1.Standing.LedgerStep"/>, which every heartbeat carries.</summary>
-    internal uint LedgerStep { get; set; }
-
-    /// <summary>The latest <see cref="V1.Standing.LedgerStep"/> of each peer that has been heard.</summary>
-    internal uint[] LedgerSteps => [.. _ledgerSteps.Values];
 
     /// <summary>Begins to call them.</summary>
     public void Start()
@@ -146,7 +139,6 @@ internal sealed partial class PeerNetwork : IAsyncDisposable
         _agreements[peer] = (agreed, Math.Max(0, (Agreement?.Invoke().Agreed ?? 0) - agreed), standing.Counts);
         _lastHeard[peer] = _clock.GetTimestamp();
         _views[peer] = standing.View;
-        _ledgerSteps[peer] = standing.LedgerStep;
         _reaches[peer] = [.. Field.List(standing.Reaches, "standing.reaches", ConsensusRules.MaxMembers, id => Field.Node(id, "standing.reaches"))];
         if (standing.Finished)
         {
@@ -188,7 +180,7 @@ internal sealed partial class PeerNetwork : IAsyncDisposable
         return new Standing
         {
             Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts,
-            View = View, LedgerStep = LedgerStep,
+            View = View,
         };
     }
 

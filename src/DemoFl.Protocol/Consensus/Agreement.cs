@@ -47,7 +47,7 @@ internal abstract record Agreement
     /// <summary>This member counts with this disk from now on: its own, or whatever was on it, was lost (thesis section 3.8). Committed by others alone.</summary>
     public sealed record DiskAdmitted(NodeId Member, DiskId Disk) : Agreement;
 
-    /// <summary>The membership changes. Releases that lack this entry cannot read a log or a snapshot that has one.</summary>
+    /// <summary>The membership changes.</summary>
     public sealed record Reconfigured(Configuration Configuration) : Agreement;
 
     /// <summary>

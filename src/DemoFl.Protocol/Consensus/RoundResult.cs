@@ -11,7 +11,7 @@ namespace DemoFl.Protocol;
 internal sealed record RoundResult(
     Hash256 Model, Hash256? Moments, int Parties, RoundTotals Totals, double NextClip, int QuietRounds, Judgement? Judged)
 {
-    /// <summary>The state of averaging and evaluation; null in commits before version 0.3.</summary>
+    /// <summary>The state of averaging and evaluation; null if the commit has none.</summary>
     public TrainingHistory? History { get; init; }
 
     /// <summary>The task's state beside the model, such as the groups of group-median or a strategy's memory.</summary>

@@ -46,9 +46,6 @@ internal sealed record TrainingHistory(bool IsExact)
     /// <summary>The parties with validation data in the last training round that had any.</summary>
     public int Validators { get; init; }
 
-    /// <summary>The other parties of that round.</summary>
-    public int NonValidators { get; init; }
-
     /// <summary>The named metrics that training rounds have revealed. An evaluation round need not have them too.</summary>
     public ValueList<string> TrainingMetrics { get; init; }
 

@@ -66,10 +66,6 @@ internal sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStag
         };
     }
 
-    /// <summary>The round request, as a <see cref="RoundSpec"/>.</summary>
-    public RoundSpec DetailedOrder(CoordinatorRules rules, Round round, ImmutableArray<NodeId> parties) =>
-        (RoundSpec)Order(rules, round, parties);
-
     /// <summary>Asks for the update under the limits that a calibration or an overflow has yielded.</summary>
     public TrainingQuestion Rescaled(ValueList<int> limits) =>
         this with

@@ -98,7 +98,7 @@ internal sealed class JobDetails
         }
     }
 
-    /// <summary>A result of release 3 has its figure and shown tables only in its page. Those tables are added to the result.</summary>
+    /// <summary>A stored result may have its figure and shown tables only in its page. Those tables are added to the result.</summary>
     private static (string? Content, string? Problem) FigureOf(JobsView jobs, JobEntry job, JsonObject? result)
     {
         if (result is null || result.ContainsKey(TaskResult.ShownField))

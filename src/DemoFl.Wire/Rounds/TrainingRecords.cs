@@ -30,7 +30,6 @@ internal static class TrainingRecords
             ValidatesInTraining = value.ValidatesInTraining,
             ValidatesInPart = value.ValidatesInPart,
             Validators = (uint)value.Validators,
-            NonValidators = (uint)value.NonValidators,
         };
 
         // The measurements, and the best model among them.
@@ -70,7 +69,6 @@ internal static class TrainingRecords
             ValidatesInTraining = value.ValidatesInTraining,
             ValidatesInPart = value.ValidatesInPart,
             Validators = Field.Int(value.Validators, "history.validators", WireLimits.MaxParties),
-            NonValidators = Field.Int(value.NonValidators, "history.non_validators", WireLimits.MaxParties),
             Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
             MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
             Best = value.Best is { } best ? Records.FromWire(best) : null,

@@ -149,7 +149,7 @@ public sealed class TrainingWarningTests
     {
         var job = ExternalJob.Of(1, $"ring={ring}");
         var parties = new NodeId[count];
-        var spec = new TrainingQuestion(default, 0.5, TrainingStage.Training).DetailedOrder(job.Rules, new Round(1), [.. parties]);
+        var spec = (RoundSpec)new TrainingQuestion(default, 0.5, TrainingStage.Training).Order(job.Rules, new Round(1), [.. parties]);
         var state = new TrainingState(new byte[8], 1, new Sharing.ClipState(0.5, 0), null, null);
         var round = new CheckedRound(spec, parties, state, new SubjectStep(state, new RoundTotals(1, 0, 0, 0, 0)), 1, IsLast: false);
 

@@ -110,7 +110,7 @@ public sealed class MetricContributorTests
         {
             Details = new(RoundPurpose.Update, 1, 1, 1) { Metrics = new(["dice"]), Contributors = count },
         };
-        return (rules, question.DetailedOrder(rules, new Round(1), [.. new NodeId[parties]]));
+        return (rules, (RoundSpec)question.Order(rules, new Round(1), [.. new NodeId[parties]]));
     }
 
     private static RoundSum SumOf(params (RoundSpec Seen, TrainingResult Result)[] parties)

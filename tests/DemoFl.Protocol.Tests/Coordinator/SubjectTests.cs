@@ -203,7 +203,7 @@ public sealed class SubjectTests
     [InlineData(DeclineCause.Refused, "it is not allowed", "node-3 refused: it is not allowed")]
     [InlineData(DeclineCause.Unrecorded, "its disk failed", null)]
     [InlineData(DeclineCause.NoKeys, "this node has no keys with the leaders yet", null)]
-    public void Declined_ForAFinalReason_EndsTheRunAtOnceAndSaysItOnce(DeclineCause cause, string reason, string? outcome)
+    internal void Declined_ForAFinalReason_EndsTheRunAtOnceAndSaysItOnce(DeclineCause cause, string reason, string? outcome)
     {
         var rules = Rules with { EndsAtRefusal = true };
         var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Ask("sum", 1, 0, 1, 3)), entropy: 1);

@@ -5,7 +5,7 @@ public sealed class FixedPartiesTests
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, DeclineCause.Refused)]
-    public void Refusal_InAJobWithFixedParties_NeedsTheRequestToStateThem(bool isStated, DeclineCause? cause)
+    internal void Refusal_InAJobWithFixedParties_NeedsTheRequestToStateThem(bool isStated, DeclineCause? cause)
     {
         var settings = new NodeSettings(Some.Run, Some.Node(0), Some.Incarnation(0), CanLead: true, new NodePolicy());
         var parties = new FixedParties(settings with { HasFixedParties = true });

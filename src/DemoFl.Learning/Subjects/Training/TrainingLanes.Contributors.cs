@@ -101,7 +101,7 @@ internal sealed partial class TrainingLanes
         };
 
     /// <summary>Marks the figures that a party lacks, and makes the sums random that must not be revealed.</summary>
-    private void MarkLacking(TrainingResult result)
+    public void MarkLacking(TrainingResult result)
     {
         if (spec.Details?.Contributors is not { } count)
         {

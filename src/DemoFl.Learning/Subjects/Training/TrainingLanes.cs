@@ -120,20 +120,6 @@ internal sealed partial class TrainingLanes(RoundSpec spec, RingVector lanes)
         MarkLacking(result);
     }
 
-    /// <summary>Marks the job's metrics that a party does not report, in a calibration round, where their counters are free.</summary>
-    public void WriteMissingMetrics(TrainingResult result)
-    {
-        foreach (var (index, name) in spec.Details!.Metrics.Index())
-        {
-            Words[SumLane(index)] = result.Metrics.Any(m => m.Name == name) ? 0 : 1;
-        }
-
-        MarkLacking(result);
-    }
-
-    /// <summary>The number of parties of a calibration round that do not report a metric.</summary>
-    public long PartiesWithout(int metric) => Words[SumLane(metric)];
-
     /// <summary>Reads the totals. They have no figures if the round <see cref="MixesFigures"/>.</summary>
     /// <exception cref="UnusableSumException">No parties can have produced them.</exception>
     public RoundTotals Totals()

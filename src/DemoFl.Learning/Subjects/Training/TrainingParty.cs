@@ -87,7 +87,7 @@ internal sealed class TrainingParty(
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
         var encoding = new ExactEncoding(spec.Participants.Length, update.Tensors);
         encoding.WriteMagnitudes(update.Before.Span, update.After, update.Result.SampleCount, lanes);
-        new TrainingLanes(spec, lanes).WriteMissingMetrics(update.Result);
+        new TrainingLanes(spec, lanes).MarkLacking(update.Result);
         return new LanesAnswer(lanes);
     }
 

@@ -55,6 +55,13 @@ internal static class RuleKey
                 "rule is fltrust, and the server has no test examples for its root dataset. Set data to a set that has some."
             );
 
+    /// <summary>For nodes with their own data, whose updates FLTrust must not weight by the synthetic images of the default.</summary>
+    /// <exception cref="SettingsException">The job has that rule, and does not set <c>data</c>.</exception>
+    public static JobValues RequireOwnRootData(JobValues values) =>
+        values.Rule.IsTrusting && !values.IsGiven(CommonKeys.Data.Key)
+            ? throw new SettingsException("rule is fltrust, which needs clean examples at the server. Set data to their file.")
+            : values;
+
     private static Job Apply(Job job, JobValues values)
     {
         if (values.Rule.Groups > 0)

@@ -1,7 +1,7 @@
 namespace DemoFl.Diagnostics;
 
 /// <summary>The one warning of release 5 that needs its code: a run that resumes and succeeds withdraws it.</summary>
-internal static class EarlierWarnings
+internal static class StoredWarnings
 {
     private const string FitInterrupted = "the fit was interrupted, so its last model may be a poor trial step of L-BFGS.";
 
