@@ -2,6 +2,6 @@
 apiVersion: v2
 name: demofl
 description: One participant of a DemoFl federation, from its kit. That is a server, a site or a node without data.
-version: 0.8.0
-appVersion: 0.8.0
+version: 0.9.0
+appVersion: 0.9.0
 kubeVersion: ">=1.29.0-0"

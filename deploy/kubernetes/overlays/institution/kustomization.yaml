@@ -10,4 +10,4 @@ configMapGenerator:
     files: [job.yaml]
 images:
   # Where your cluster gets it from.
-  - { name: demofl, newName: demofl, newTag: 0.8.0 }
+  - { name: demofl, newName: demofl, newTag: 0.9.0 }

@@ -6,7 +6,7 @@ namespace: demofl-local
 resources: [namespace.yaml, ../../base, chaos.yaml]
 images:
   # Where your cluster gets it from.
-  - { name: demofl, newName: demofl, newTag: 0.8.0 }
+  - { name: demofl, newName: demofl, newTag: 0.9.0 }
 patches:
   - target: { kind: StatefulSet, name: demofl-server }
     patch: |-

@@ -8,7 +8,7 @@ labels:
   - pairs: { release: prometheus }
 images:
   # Where your cluster gets it from.
-  - { name: demofl, newName: demofl, newTag: 0.8.0 }
+  - { name: demofl, newName: demofl, newTag: 0.9.0 }
 patches:
   - path: immutable.yaml
   - path: server.yaml
