@@ -20,3 +20,6 @@ switch (args)
 using var hangup = new Hangup();
 using var reading = new ReadingMonitor();
 return await CommandLine.InvokeAsync(args);
+
+/// <summary>Keeps ASP.NET Core from generating a public class of this name.</summary>
+internal sealed partial class Program;

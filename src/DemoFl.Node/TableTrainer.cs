@@ -14,7 +14,10 @@ namespace DemoFl.Node;
 /// <see cref="IOException"/> if they do not fit the job.
 /// </param>
 /// <param name="turns">As for <see cref="EmbeddedTrainer"/>.</param>
-internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, SemaphoreSlim turns) : ITrainer, IAnswersSubjects, IValidator
+internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, SemaphoreSlim turns)
+    : ITrainer,
+        IAnswersSubjects,
+        IValidator
 {
     internal const string CannotFilter = "the job has a filter (where), which only a node with a table as --data can apply";
 

@@ -36,10 +36,7 @@ internal sealed class Servers : RunningServer, IJobDesk
             servers._jobs.Address,
             new GrpcChannelOptions { HttpHandler = TestTls.Handler(), DisposeHttpClient = true }
         );
-        await new V1.Jobs.JobsClient(channel).SubmitAsync(
-            new V1.JobSubmission { Name = job },
-            new CallOptions(JobCalls.Headers(Token))
-        );
+        await new V1.Jobs.JobsClient(channel).SubmitAsync(new V1.JobSubmission { Name = job }, new CallOptions(JobCalls.Headers(Token)));
 
         string messages = servers._place.Write("messages", Messages().ToByteArray());
         string authority = servers._place.Write("ca.pem", TestTls.Certificate.ExportCertificatePem());

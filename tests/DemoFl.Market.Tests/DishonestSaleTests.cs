@@ -139,6 +139,5 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     private static Task<SaleAnswer> AskValidatorAsync(TriedSale sale, SaleQuestion question) =>
         sale.AskAsync(sale.Sale.Terms.Validators[0], question, default);
 
-    private Task<TriedSale> OpenAsync() =>
-        TriedSale.OpenAsync(made.Key, DiabetesOwners.Request(Columns, steps: 2), Rows);
+    private Task<TriedSale> OpenAsync() => TriedSale.OpenAsync(made.Key, DiabetesOwners.Request(Columns, steps: 2), Rows);
 }

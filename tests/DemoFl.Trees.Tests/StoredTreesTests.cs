@@ -27,7 +27,8 @@ public sealed class StoredTreesTests : FolderTests
     public void Read_ACoopetitiveSplitAfterACategoricalFeature_HasItsFeature()
     {
         byte[] header = JointProgress.Begin(Sick, new TreeSettings { Depth = 1, HeldOut = 0 });
-        var rounds = """
+        var rounds =
+            """
             {"parties":[],"rowBits":10,"cuts":[[50],[10],[],[1]]}
             {"level":[15,-100,100]}
 

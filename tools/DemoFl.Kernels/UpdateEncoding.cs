@@ -16,11 +16,11 @@ public class UpdateEncoding : VectorBenchmark
 
     /// <summary>As a party does, with a keystream of fresh rounding bits.</summary>
     [Benchmark]
-    internal EncodeResult Encode() => _update.Encode(_rounding);
+    public void Encode() => _update.Encode(_rounding);
 
     /// <summary>The arithmetic alone.</summary>
     [Benchmark]
-    internal EncodeResult Quantise() => _update.Encode(_zeros);
+    public void Quantise() => _update.Encode(_zeros);
 
     private sealed class ZeroRounding : IRoundingSource
     {

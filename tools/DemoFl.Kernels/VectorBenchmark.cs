@@ -11,6 +11,8 @@ public abstract class VectorBenchmark
     public int Length { get; set; }
 
     /// <summary>k.</summary>
-    [Params(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64)]
-    internal RingWidth Ring { get; set; }
+    [Params(16, 32, 64)]
+    public int Bits { get; set; }
+
+    internal RingWidth Ring => (RingWidth)Bits;
 }

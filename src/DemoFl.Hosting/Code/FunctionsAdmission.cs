@@ -19,8 +19,7 @@ internal sealed class FunctionsAdmission(NodeHost host, JobConsent consent, Data
     /// <exception cref="NodeRefusedException">The job does not fit the dataset, or the policy rules it out.</exception>
     public JobMaker Admit(JobOffer offer, Func<OwnerTableSource?> sitePlace)
     {
-        var request = FunctionsRequest.Find(offer.Terms.Plan)
-            ?? throw Refusal("the job is invalid");
+        var request = FunctionsRequest.Find(offer.Terms.Plan) ?? throw Refusal("the job is invalid");
         RequireAcceptable(offer, request);
         return idle =>
         {

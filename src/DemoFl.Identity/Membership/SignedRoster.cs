@@ -214,8 +214,7 @@ internal sealed class SignedRoster
         string remedy = $"The organiser must sign again from version {Version}, which servers and nodes keep in their folder 'rosters'.";
         if (!next.Content.History.Includes(Content.History))
         {
-            return $"The roster lacks removals that version {Version} has, so it was signed from an older copy. "
-                + remedy;
+            return $"The roster lacks removals that version {Version} has, so it was signed from an older copy. " + remedy;
         }
 
         // Every release revokes the keys that it removes.

@@ -1,4 +1,3 @@
-using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Jobs;

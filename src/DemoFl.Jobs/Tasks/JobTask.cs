@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Plans;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

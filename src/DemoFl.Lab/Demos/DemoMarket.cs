@@ -46,14 +46,7 @@ internal sealed class DemoMarket : IAsyncDisposable
     public async Task<string> SellAsync(int steps, Action<int, double> report, CancellationToken stop)
     {
         var draft = await Buyer.DraftAsync("Diabetes progression", "research", DiabetesTable.Target, null, stop);
-        string sale = await Buyer.OrderAsync(
-            draft with
-            {
-                Steps = steps,
-                Checks = Math.Clamp(steps / 20, 1, 5),
-            },
-            stop
-        );
+        string sale = await Buyer.OrderAsync(draft with { Steps = steps, Checks = Math.Clamp(steps / 20, 1, 5) }, stop);
         foreach (var clinic in _members.Skip(1))
         {
             await UntilAsync(clinic, () => clinic.Requests.ContainsKey(sale), stop);

@@ -36,12 +36,12 @@ internal static class JoinRequests
         bool hasCustomTrainer = options.HasData && trainer is not (TableTrainer or EmbeddedTrainer);
         bool wantsSettings = owner is { ApprovesJobs: true } or { KeepsModels: true } or { TakesCode: true };
 
-        return Capabilities
+        var abilities = Capabilities
             .None.With(Capabilities.SgdOnly, hasCustomTrainer)
             .With(Capabilities.Datasets, options.Jobs is not null)
-            .With(Capabilities.TakesCode, owner is { TakesCode: true })
-            .With(Capabilities.WantsSettings, wantsSettings)
-            .With(Capabilities.KeepsModel, owner is { KeepsModels: true });
+            .With(Capabilities.TakesCode, owner is { TakesCode: true });
+        bool keepsModel = owner is { KeepsModels: true };
+        return abilities.With(Capabilities.WantsSettings, wantsSettings).With(Capabilities.KeepsModel, keepsModel);
     }
 
     private static IEnumerable<string> LeadersOf(NodeOptions options) =>

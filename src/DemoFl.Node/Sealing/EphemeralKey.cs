@@ -42,15 +42,9 @@ internal sealed class EphemeralKey(bool offers) : IHalfKey<PairKeys>
         try
         {
             received = asHolder ? _second!.Decapsulate(answer.Ciphertext.Span) : null;
-            return new PairKeys(
-                _key.Agree(
-                    (asHolder ? answer.PublicKey : offer.PublicKey).Span,
-                    transcript.ToArray(),
-                    asHolder ? ChannelRole.Holder : ChannelRole.Party,
-                    offer.FirstRound.Value,
-                    received ?? _sent!
-                )
-            );
+            var peerKey = asHolder ? answer.PublicKey : offer.PublicKey;
+            var role = asHolder ? ChannelRole.Holder : ChannelRole.Party;
+            return new PairKeys(_key.Agree(peerKey.Span, transcript.ToArray(), role, offer.FirstRound.Value, received ?? _sent!));
         }
         catch (ArgumentException)
         {

@@ -53,10 +53,6 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
             Settings = { Field.List(sent.Settings, "brief.settings", MaxSettings, setting => setting) },
         };
         byte[] announcement = [.. Field.Of(run).Span, .. accepted.Job.ToByteArray()];
-        return new JobOffer(run, terms, brief, Hash256.Of(announcement))
-        {
-            Code = accepted.Code.Memory,
-            Project = accepted.Job.Project,
-        };
+        return new JobOffer(run, terms, brief, Hash256.Of(announcement)) { Code = accepted.Code.Memory, Project = accepted.Job.Project };
     }
 }

@@ -192,8 +192,7 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
     }
 
     /// <summary>Whether enough nodes are online for the job to begin. One that has begun, or may settle, can do with fewer.</summary>
-    private static bool Fits(JobEntry job, SiteCensus sites) =>
-        job.RoundsCommitted > 0 || job.Parties <= sites.Count || MaySettle(job);
+    private static bool Fits(JobEntry job, SiteCensus sites) => job.RoundsCommitted > 0 || job.Parties <= sites.Count || MaySettle(job);
 
     private static bool MaySettle(JobEntry job) => job.Settings.GetValueOrDefault(Coordinator.JobKeyNames.SettleAfter, "none") != "none";
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;

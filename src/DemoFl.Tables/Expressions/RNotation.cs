@@ -109,8 +109,7 @@ internal static class RNotation
     }
 
     private static bool NamesVariable(Syntax call) =>
-        ComparisonArguments.IsOne(call.Value, position: 0)
-        && Array.Exists(call.Operands, operand => operand.Argument("x") is not null);
+        ComparisonArguments.IsOne(call.Value, position: 0) && Array.Exists(call.Operands, operand => operand.Argument("x") is not null);
 
     /// <summary>
     /// Whether the call has the SQL habit of <c>ifelse(arm = "drug", 1, 0)</c> or <c>Surv(days, status = 2)</c>: a name and a constant

@@ -99,7 +99,11 @@ internal static class EarlierTrees
 
         int Position() => TreeLogWriter.Name.Length + (int)log.BaseStream.Position;
 
-        float[] Edges() => [.. Enumerable.Range(0, Math.Min(log.ReadInt32(), TreeSettings.MaxBins)).Select(_ => log.ReadSingle())];
+        float[] Edges()
+        {
+            int count = Math.Min(log.ReadInt32(), TreeSettings.MaxBins);
+            return [.. Enumerable.Range(0, count).Select(_ => log.ReadSingle())];
+        }
     }
 
     /// <summary>An unsigned line of release 2 has <c>cuts</c> or <c>level</c>. A signed one has the leaders' values.</summary>
@@ -155,7 +159,8 @@ internal static class EarlierTrees
     /// <summary>The histograms had no cell for missing values, were never refined, and kept only significant counts.</summary>
     private static BoostedTrees? PrivateModel(PrivateProgress begin, ReadOnlyMemory<byte> rounds)
     {
-        var all = JsonLog.Apply(ImmutableList<long[]>.Empty, rounds, (sums, line) => sums.Add(JsonLog.Integers(line["sum"]!)));
+        ImmutableList<long[]> none = [];
+        var all = JsonLog.Apply(none, rounds, (sums, line) => sums.Add(JsonLog.Integers(line["sum"]!)));
         int beforeTrees = 1 + begin.HistogramRounds;
         if (all.Count < beforeTrees)
         {

@@ -127,7 +127,10 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
                 missing[feature] = Missing.GetValueOrDefault(feature) + counts[NoisyHistogram.Cells];
             }
 
-            return next.WithHistograms(histograms.ToImmutable()) with { Missing = missing.ToImmutable() };
+            return next.WithHistograms(histograms.ToImmutable()) with
+            {
+                Missing = missing.ToImmutable(),
+            };
         }
 
         var splits = NextSplits();

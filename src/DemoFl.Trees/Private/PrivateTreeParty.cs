@@ -60,9 +60,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
         return progress.IsBlank
             ? new BlankAnswer()
             : new ExactAnswer(
-                progress.IsGrowing
-                    ? LeafSums(progress, _table, cancellation)
-                    : progress.Columns.Answer(_table, progress.Histograms)
+                progress.IsGrowing ? LeafSums(progress, _table, cancellation) : progress.Columns.Answer(_table, progress.Histograms)
             );
     }
 

@@ -20,9 +20,10 @@ internal static class VersionRefusal
     /// <summary>The server's reply to a join request with that version.</summary>
     public static RpcException Of(uint nodeVersion)
     {
-        string remedy = nodeVersion < Own
-            ? $"Upgrade the node to the server's release, DemoFl {Release}"
-            : $"Ask the server's operator to upgrade it from DemoFl {Release} to the node's release";
+        string remedy =
+            nodeVersion < Own
+                ? $"Upgrade the node to the server's release, DemoFl {Release}"
+                : $"Ask the server's operator to upgrade it from DemoFl {Release} to the node's release";
         var info = new ErrorInfo { Domain = "demofl", Reason = Cause };
         info.Metadata[VersionKey] = $"{Own}";
         var status = new Google.Rpc.Status

@@ -166,16 +166,7 @@ public sealed class SiteRecordTests : FolderTests
     private static string[] IdsOf(int count) => [.. SitesOf(count).Select(site => $"{site.Value}")];
 
     private static SubjectOrder OrderOf(uint run, int sites) =>
-        new(
-            new RunId(run),
-            new Round(1),
-            new(TableRun.Filling, default, 1),
-            Layout.Masked,
-            [.. SitesOf(sites)],
-            sites,
-            default,
-            default
-        );
+        new(new RunId(run), new Round(1), new(TableRun.Filling, default, 1), Layout.Masked, [.. SitesOf(sites)], sites, default, default);
 
     private SiteRecord ReadForStrictCode() => Read(code: new CodeSites(IsStrict: true, IsTold: _ => false));
 

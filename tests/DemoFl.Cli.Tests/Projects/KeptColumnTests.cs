@@ -1,7 +1,6 @@
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
-using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Projects;
 

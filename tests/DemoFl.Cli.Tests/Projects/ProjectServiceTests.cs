@@ -1,7 +1,6 @@
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
-using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.V1;

@@ -167,12 +167,12 @@ internal sealed class ServerCluster : IAsyncDisposable
                 Key = IdentityKey.Create(),
                 Trust = new FirstUseTrust(),
                 Trainer = trainer?.Invoke() ?? StubTrainer.Steady(),
-                Incarnation = Member.NewIncarnation(),
+                Incarnation = DemoFl.Tests.Member.NewIncarnation(),
                 Policy = new NodePolicy(),
                 Subjects = Subjects,
                 Patience = 2 * Timeouts.Hang,
             };
-            _nodes.Add(new Member(options, _log, clock: null));
+            _nodes.Add(new DemoFl.Tests.Member(options, _log, clock: null));
         }
     }
 

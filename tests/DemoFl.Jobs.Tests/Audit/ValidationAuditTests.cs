@@ -52,9 +52,7 @@ public sealed class ValidationAuditTests : InMemoryFolderTests
         Assert.DoesNotContain(TaskRegistry.Handlers, handler => handler.Subject == question.Subject);
         foreach (var claimed in new[] { question, question with { IsStrict = false, IsApproved = true } })
         {
-            await Assert.ThrowsAsync<NoAnswerException>(() =>
-                party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), default)
-            );
+            await Assert.ThrowsAsync<NoAnswerException>(() => party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), default));
         }
     }
 

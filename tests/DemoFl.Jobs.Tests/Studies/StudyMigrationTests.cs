@@ -89,7 +89,14 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
             "an earlier revision" => marked with { Revision = 3 },
             "no linear test" => today with { Format = 1 },
             "a node without marks" => today with { Revision = 4 },
-            _ => marked with { Sums = [[2], .. marked.Sums[1..]] },
+            _ => marked with
+            {
+                Sums =
+                [
+                    [2],
+                    .. marked.Sums[1..],
+                ],
+            },
         };
         var order = Sites.OrderOf(new(today.Question.Subject, weaker.ToState().Hash, StudyReplay.Run(today).Next!.Words));
         var party = new StudyParty(() => Sites.SourceOf(0), 10);
@@ -187,7 +194,11 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
             sums[arms] = [PersonSignal.Pack(3, 3)];
         }
 
-        return state with { Revision = 4, Sums = sums };
+        return state with
+        {
+            Revision = 4,
+            Sums = sums,
+        };
     }
 
     private static double[][] Marked(double[][] sums) =>

@@ -3,9 +3,9 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>What becomes of a round once a lost slot is filled: resealing, the next attempt, and what is left of the earlier one (DESIGN section 7).</summary>
 public class ResealingTests
 {
-    public static TheoryData BeforeAnySum => ReorganisationTests.BeforeAnySum;
+    public static IEnumerable<object[]> BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
-    public static TheoryData AfterTheUploads => new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
+    public static IEnumerable<object[]> AfterTheUploads => new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
 
     [Theory]
     [MemberData(nameof(AfterTheUploads))]

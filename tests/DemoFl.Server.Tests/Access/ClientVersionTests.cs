@@ -1,5 +1,3 @@
-using DemoFl.Wire;
-
 namespace DemoFl.Relay.Tests.Access;
 
 public sealed class ClientVersionTests : FolderTests

@@ -114,9 +114,8 @@ internal sealed class ScriptedNode : IDisposable
     public async Task<VectorReceipt> SubmitAsync(VectorHeader header, ReadOnlyMemory<byte> bytes, int offset = 0, int until = int.MaxValue)
     {
         using var call = Coordinator.SubmitVector(Call);
-        header = header.Clone();
+        header = WithChecksum(header, bytes.Span);
         header.Offset = (ulong)offset;
-        header.Lanes = WithChecksum(bytes.Span, header.Lanes.Span);
         try
         {
             await call.RequestStream.WriteAsync(new VectorFrame { Header = header });
@@ -148,8 +147,9 @@ internal sealed class ScriptedNode : IDisposable
     }
 
     /// <summary>For a vector of 32-bit words, by the formula of docs/develop/formats.md.</summary>
-    private static ByteString WithChecksum(ReadOnlySpan<byte> vector, ReadOnlySpan<byte> lanes)
+    public static VectorHeader WithChecksum(VectorHeader header, ReadOnlySpan<byte> vector)
     {
+        var lanes = header.Lanes.Span;
         var words = MemoryMarshal.Cast<byte, uint>(vector).ToArray().Select(word => (ulong)word << 32);
         ulong[] values = [.. words, .. MemoryMarshal.Cast<byte, ulong>(lanes)];
         ulong[] checksum = new ulong[4];
@@ -162,7 +162,7 @@ internal sealed class ScriptedNode : IDisposable
             }
         }
 
-        return ByteString.CopyFrom([.. lanes, .. MemoryMarshal.AsBytes(checksum.AsSpan())]);
+        return new(header) { Lanes = ByteString.CopyFrom([.. lanes, .. MemoryMarshal.AsBytes(checksum.AsSpan())]) };
     }
 
     private static ulong SplitMix(int n)

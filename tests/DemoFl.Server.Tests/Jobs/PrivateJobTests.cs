@@ -155,8 +155,7 @@ public sealed class PrivateJobTests : FolderTests
         static JobEntry JobFor(string names) => new() { Author = "ada", Settings = { ["readers"] = names } };
     }
 
-    private static CallOptions As(string? user) =>
-        new(user is null ? null : JobCalls.Headers(user), DateTime.UtcNow + TestServer.Patience);
+    private static CallOptions As(string? user) => new(user is null ? null : JobCalls.Headers(user), DateTime.UtcNow + TestServer.Patience);
 
     private static async Task SubmitAsync(TestService service, string author, string readers)
     {

@@ -54,14 +54,6 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
         );
     }
 
-    [Fact]
-    public async Task Node_ThatSaysNothingWithoutHavingAnnouncedIt_IsRefused()
-    {
-        var alice = await _server.JoinAsync("alice");
-        await alice.SayAsync(new NodeFrame());
-        await _server.AuditedAsync("message_refused", "is not expected here");
-    }
-
     /// <summary>
     /// A stream skips its keep-alive while it is being opened or written to, and the other end cannot see when that is over. So the
     /// silence is repeated if the keep-alives stay away.

@@ -50,7 +50,7 @@ public sealed class VectorTransferTests : FolderTests, IAsyncLifetime
     public async Task SubmitVector_OnTwoStreamsAtOnce_RefusesTheSecond()
     {
         using var first = _alice.Coordinator.SubmitVector(_alice.Call);
-        await first.RequestStream.WriteAsync(new VectorFrame { Header = Header() });
+        await first.RequestStream.WriteAsync(new VectorFrame { Header = ScriptedNode.WithChecksum(Header(), _update) });
         await first.RequestStream.WriteAsync(new VectorFrame { Piece = ByteString.CopyFrom(_update.AsSpan(0, 4)) });
         while ((await _alice.Coordinator.VectorStateAsync(Header().Key, _alice.Call)).ReceivedBytes == 0)
         {
@@ -69,10 +69,10 @@ public sealed class VectorTransferTests : FolderTests, IAsyncLifetime
         await headless.RequestStream.WriteAsync(new VectorFrame { Piece = ByteString.CopyFrom(1) });
         await RefusedAsync(StatusCode.InvalidArgument, "header", headless.ResponseAsync);
         using var late = _alice.Coordinator.SubmitVector(_alice.Call);
-        await late.RequestStream.WriteAsync(new VectorFrame { Header = Header() });
-        await late.RequestStream.WriteAsync(new VectorFrame { Header = Header() });
+        await late.RequestStream.WriteAsync(new VectorFrame { Header = ScriptedNode.WithChecksum(Header(), _update) });
+        await late.RequestStream.WriteAsync(new VectorFrame { Header = ScriptedNode.WithChecksum(Header(), _update) });
         await RefusedAsync(StatusCode.InvalidArgument, "piece of 0 bytes", late.ResponseAsync);
-        await RefusedAsync(StatusCode.InvalidArgument, "does not fit", _alice.SubmitAsync(Header(), new byte[33]));
+        await RefusedAsync(StatusCode.InvalidArgument, "does not fit", _alice.SubmitAsync(Header(), (byte[])[.. _update, 0]));
     }
 
     [Fact]

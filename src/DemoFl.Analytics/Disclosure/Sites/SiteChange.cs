@@ -39,8 +39,7 @@ internal sealed record SiteChange(SiteChangeStage Stage, string Subject, string[
     /// <summary>The sums of <see cref="SiteChangeStage.Consent"/> so far: <see cref="SignatureWords"/> for each party.</summary>
     public long[] Signatures { get; init; } = [];
 
-    public static SiteChange Of(SubjectOrder dryRun) =>
-        new(SiteChangeStage.DryRun, dryRun.Terms.Subject, QueryLevels.PartiesOf(dryRun));
+    public static SiteChange Of(SubjectOrder dryRun) => new(SiteChangeStage.DryRun, dryRun.Terms.Subject, QueryLevels.PartiesOf(dryRun));
 
     /// <summary>The change in a question's state; null if it has none.</summary>
     /// <exception cref="InvalidDataException">It is malformed.</exception>

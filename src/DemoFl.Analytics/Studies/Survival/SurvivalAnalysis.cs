@@ -103,9 +103,7 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var counts = new ExitCounts(study, any, by, grid);
-        var curves = study.IsStrict
-            ? await counts.MergedCurvesAsync(causes, _times)
-            : await counts.CurvesAsync(study.Weighting?.Weight);
+        var curves = study.IsStrict ? await counts.MergedCurvesAsync(causes, _times) : await counts.CurvesAsync(study.Weighting?.Weight);
         WarnOfShortCurves(study, curves, grid, by, causes);
         var test = by is null || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcomes[0], by);
         var confounding = new CurveConfounding(study, any, by, curves, Horizon);

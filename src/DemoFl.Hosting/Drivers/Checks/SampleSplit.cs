@@ -105,7 +105,10 @@ internal sealed class SampleSplit
                 numbers[persons[^(pair + 1)][0]] = numbers[persons[pair][0]];
             }
 
-            return column with { Numbers = numbers };
+            return column with
+            {
+                Numbers = numbers,
+            };
         }
     }
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Evaluations;
 using DemoFl.Analytics.Studies;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Privacy;

@@ -170,11 +170,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         int validators = (int)Math.Min(claimed, parties);
         if (validators > 0)
         {
-            history = history with
-            {
-                CanValidate = history.CanValidate || validators >= rules.KMin,
-                Validators = validators,
-            };
+            history = history with { CanValidate = history.CanValidate || validators >= rules.KMin, Validators = validators };
         }
 
         if (contributors.HidesLoss)

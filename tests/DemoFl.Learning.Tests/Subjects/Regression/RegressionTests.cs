@@ -17,8 +17,8 @@ public sealed class RegressionTests : InMemoryFolderTests
     /// Results of statsmodels 0.13.5, printed by <c>known_answers.py</c>: coefficients, standard errors; deviance, null deviance, AIC,
     /// dispersion.
     /// </summary>
-    public static TheoryData<string, RegressionFamily, double[], double[], double[]> KnownAnswers =>
-        new()
+    public static IEnumerable<object[]> KnownAnswers =>
+        new TheoryData<string, RegressionFamily, double[], double[], double[]>
         {
             {
                 "cost",
