@@ -144,12 +144,9 @@ internal sealed class CoordinatorLoop(
     public JoinAccepted Welcome(Session session) => JobAnnouncement.Welcome(job, session, self.Name, self.Key.PublicKey);
 
     /// <summary>Runs until the state machine finishes. An exception means that a durable write failed.</summary>
+    /// <param name="host">Takes the delegated decisions.</param>
     /// <param name="stop">Requests a graceful stop.</param>
     /// <param name="office">Cancelled on failover; the loop then executes no more effects.</param>
-    public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office) =>
-        RunAsync(new DefaultLoopHost(), stop, office);
-
-    /// <summary>Runs with a host that takes the delegated decisions.</summary>
     internal async Task<(bool Succeeded, string Reason)> RunAsync(ILoopHost host, CancellationToken stop, CancellationToken office)
     {
         await using var registration = stop.UnsafeRegister(

@@ -19,9 +19,6 @@ internal class SubjectState
     /// <summary>The broadcast to all parties, up to 2 GiB.</summary>
     public ReadOnlyMemory<byte> Content => Blob.Bytes;
 
-    /// <summary>The content at any size, in order.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Chunks => Blob.Chunks();
-
     /// <summary>The hash of the content.</summary>
     public Hash256 Hash { get; }
 

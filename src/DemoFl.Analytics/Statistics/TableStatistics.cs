@@ -18,17 +18,6 @@ internal sealed record TableStatistics(
     Correlations? Correlations
 )
 {
-    /// <summary>Reads the result from a run's state file.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">The file is not a statistics state, or the run has not finished.</exception>
-    public static TableStatistics Read(string path)
-    {
-        var plan = new StatisticsPlan(StatisticsState.In(File.ReadAllBytes(path)));
-        return plan.State.Stage == StatisticsStage.Done
-            ? Of(plan)
-            : throw new InvalidDataException($"{path} has no statistics yet; continue with --resume.");
-    }
-
     internal static TableStatistics Of(StatisticsPlan plan)
     {
         var open = plan.Open is { HasRows: true } known ? known : null;

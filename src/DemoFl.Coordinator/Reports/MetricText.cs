@@ -26,10 +26,6 @@ internal static class MetricText
     }
 
     /// <summary>The metrics of a training round: the server's loss and accuracy if it has any, otherwise the parties'.</summary>
-    public static string OfRound(Judgement server, Judgement parties, ValueList<MetricSum> named) =>
-        OfRound(server, parties, named, isAsReceived: false);
-
-    /// <inheritdoc cref="OfRound(Judgement, Judgement, ValueList{MetricSum})"/>
     internal static string OfRound(Judgement server, Judgement parties, ValueList<MetricSum> named, bool isAsReceived)
     {
         string ofServer = Of("", server.Loss, server.Accuracy);

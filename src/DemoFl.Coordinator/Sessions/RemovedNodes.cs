@@ -15,9 +15,6 @@ internal sealed class RemovedNodes(ITrustPolicy others) : ITrustPolicy
 
     public bool VouchesForKeys => others.VouchesForKeys;
 
-    /// <summary>Does not let this node in again.</summary>
-    public void Add(NodeId node) => _removed[node] = true;
-
     public TrustDecision Judge(IdentityClaim claim, DateTimeOffset now)
     {
         if (_removed.ContainsKey(new NodeId(Hash256.Of(claim.PublicKey.Span))))

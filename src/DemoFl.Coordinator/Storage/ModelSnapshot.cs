@@ -40,9 +40,6 @@ internal sealed class ModelSnapshot
     /// <summary>The content, up to 2 GiB.</summary>
     public ReadOnlyMemory<byte> Bytes => Blob.Bytes;
 
-    /// <summary>The content at any size, in order.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Chunks => Blob.Chunks();
-
     /// <summary>H(W).</summary>
     public Hash256 Hash { get; }
 

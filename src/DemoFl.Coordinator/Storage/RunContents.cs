@@ -63,26 +63,11 @@ internal sealed class RunContents
     public (string Name, Hash256 Hash) SaveClosing(ulong round, RingVector sum, RingVector lanes) => _closings.Save(round, sum, lanes);
 
     /// <summary>Durably saves a closing sum replicated from another process.</summary>
-    public void SaveClosing(ulong round, ReadOnlyMemory<byte> sum) => SaveClosing(round, new Blob(sum));
-
     internal void SaveClosing(ulong round, Blob sum) => _closings.Save(round, sum);
 
     /// <inheritdoc cref="ClosingSums.SaveUnsynced"/>
     internal (string Name, Hash256 Hash) SaveClosingUnsynced(ulong round, RingVector sum, RingVector lanes) =>
         _closings.SaveUnsynced(round, sum, lanes);
-
-    /// <summary>Loads a round's resulting state, committed or not; null if there is none.</summary>
-    /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
-    public ModelSnapshot? FindState(ulong round) =>
-        PathOfState(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? _job.Definition.ReadState(path) : null;
-
-    /// <summary>Loads a round's server optimiser state; null if there is none.</summary>
-    /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
-    public Moments? FindMoments(ulong round) =>
-        _moments.PathOf(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? ReadMoments(path) : null;
-
-    /// <summary>The bytes of a round's sum, up to 2 GiB, or null.</summary>
-    public byte[]? FindClosing(ulong round) => LoadClosing(round)?.ToArray();
 
     internal Blob? LoadClosing(ulong round) => _closings.Find(round);
 

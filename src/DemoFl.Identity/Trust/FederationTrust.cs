@@ -80,17 +80,6 @@ internal sealed class FederationTrust : ITrustPolicy
             : ChainComplaint(certificate, certificates.Others, now, isExact: true));
     }
 
-    /// <summary>Judges the TLS certificate of a server that the federation's authority issued; what came with it is <see cref="ServerTrust"/>'s to judge.</summary>
-    /// <param name="certificate">The certificate that the server presented.</param>
-    /// <param name="host">The DNS name or IP address that the client connected to.</param>
-    /// <param name="now">The time at which the certificate must be valid.</param>
-    public TrustDecision JudgeServer(X509Certificate2 certificate, string host, DateTimeOffset now) => ServerTrust.Of(Authorities).Judge(certificate, [], host, now);
-
-    /// <summary>Judges the TLS certificate of a client that the federation's authority itself issued to a node.</summary>
-    /// <param name="certificate">The certificate that the client presented, or null for none.</param>
-    /// <param name="now">The time at which the certificate must be valid.</param>
-    public TrustDecision JudgeClient(X509Certificate2? certificate, DateTimeOffset now) => JudgeClient(certificate, [], now);
-
     /// <summary>Judges the TLS certificate of a client: any that the federation's authority issued to a node.</summary>
     /// <param name="certificate">The certificate that the client presented, or null for none.</param>
     /// <param name="shown">What came with it, in any order.</param>

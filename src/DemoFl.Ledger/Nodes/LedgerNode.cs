@@ -115,10 +115,7 @@ internal sealed class LedgerNode
     /// <summary>A pending contribution by hash, or null.</summary>
     public Contribution? FindVector(Hash256 vector) => _vectors.Find(vector);
 
-    /// <summary>Whether a contribution for the block after the given parent is still needed.</summary>
-    public bool Lacks(Hash256 last, Hash256 vector) => _vectors.Lacks(last, vector, holder: null);
-
-    /// <summary>Likewise for the contribution that a party offers as its own.</summary>
+    /// <summary>Whether a party's own contribution for the block after the given parent is still needed.</summary>
     internal bool Lacks(Hash256 last, Hash256 vector, int from) => _vectors.Lacks(last, vector, Terms.HasPseudonyms ? null : from);
 
     /// <summary>Whether a block has the contributions that its header names, each signed for it.</summary>

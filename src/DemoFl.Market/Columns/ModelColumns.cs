@@ -65,9 +65,6 @@ internal sealed class ModelColumns
     /// <summary>Names of the weights, starting with the intercept.</summary>
     public IReadOnlyList<string> Names { get; }
 
-    /// <summary>Centre of each feature, without the intercept.</summary>
-    public IEnumerable<double> Centres => _usual.Select(u => u.Centre);
-
     /// <summary>Centre and scale of each feature, without the intercept.</summary>
     internal IReadOnlyList<Usual> Scales => _usual;
 

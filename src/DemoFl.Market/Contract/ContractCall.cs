@@ -17,10 +17,6 @@ internal sealed class ContractCall(string function)
     public static BigInteger NumberIn(ReadOnlySpan<byte> answer, int word) =>
         new IntType("uint256").Decode<BigInteger>(answer.Slice(word * WordBytes, WordBytes).ToArray());
 
-    /// <summary>Decodes a word of return data as an address.</summary>
-    public static Account AccountIn(ReadOnlySpan<byte> answer, int word) =>
-        new(new AddressType().Decode<string>(answer.Slice(word * WordBytes, WordBytes).ToArray()));
-
     /// <summary>The embedded creation bytecode of a contract.</summary>
     public static byte[] BytecodeOf(string contract)
     {

@@ -22,9 +22,6 @@ internal sealed class RegressionBuyer(PaillierKey key, RegressionOrder order)
         return new SealedModel(0, numbers);
     }
 
-    /// <summary>Decrypts ciphertexts, with a proof.</summary>
-    public Opening Open(IReadOnlyList<BigInteger> sealedNumbers) => key.Open(sealedNumbers);
-
     /// <summary>Decrypts a model's weights.</summary>
     /// <exception cref="ArgumentException">A ciphertext is out of range for this buyer's key.</exception>
     public double[] Open(SealedModel model)

@@ -60,9 +60,6 @@ internal sealed class RegressionValidator
         _factors = FactorsOf(triangular.Rows);
     }
 
-    /// <summary>Number of rows.</summary>
-    public int Count => _labels.Length;
-
     /// <summary>Computes the model's residuals, masked and encrypted.</summary>
     public MaskedErrors Ask(SealedModel model)
     {

@@ -52,10 +52,6 @@ internal sealed class ModelShelf
     /// <summary>Likewise, their values.</summary>
     public ReadOnlyMemory<float>? ValuesOf(Hash256 hash) => Find(hash) is { } known ? known.Blob.Values : default(ReadOnlyMemory<float>?); // A bare null is converted to no values at all.
 
-    /// <summary>Whether what came of a round is safe here.</summary>
-    public bool Has(RoundResult result) =>
-        Find(result.Model) is not null && (result.Moments is not { } moments || Find(moments) is not null);
-
     /// <summary>Whether the round's own files are saved. A round that leaves the model unchanged repeats an earlier hash.</summary>
     internal bool HasSaved(Agreement.RoundCommitted round)
     {
@@ -154,9 +150,6 @@ internal sealed class ModelShelf
             }
         }
     }
-
-    /// <summary>So many values belong to what a hash of this kind names.</summary>
-    public int LengthOf(bool moments) => moments ? (int)(_job.Definition.MaxMomentsBytes / sizeof(float)) : _job.Definition.LongestAnswer;
 
     /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
     internal long MaxBytesOf(bool moments) => moments ? _job.Definition.MaxMomentsBytes : _job.Definition.MaxStateBytes;

@@ -24,15 +24,6 @@ internal sealed class ColumnVersion
         Checksum = 0;
     }
 
-    /// <summary>Copies a sketch, typically to <see cref="Remove"/> rows from it.</summary>
-    public ColumnVersion(ColumnVersion other)
-        : this(other._salt, [.. other._rows])
-    {
-        Digest = other.Digest;
-        Blanks = other.Blanks;
-        Checksum = other.Checksum;
-    }
-
     internal ColumnVersion(ulong salt, int[] rows)
     {
         _salt = salt;
@@ -64,16 +55,6 @@ internal sealed class ColumnVersion
         CountBlank(value, 1);
         Checksum += IsBlank(value) ? 0 : mixed;
         Digest += Mixing.Of(mixed + (ulong)row);
-    }
-
-    /// <summary>Removes a previously added value.</summary>
-    public void Remove(int row, ulong value)
-    {
-        ulong mixed = Mixing.Of(value ^ _salt);
-        _rows[mixed >> (64 - BucketBits)]--;
-        CountBlank(value, -1);
-        Checksum -= IsBlank(value) ? 0 : mixed;
-        Digest -= Mixing.Of(mixed + (ulong)row);
     }
 
     /// <summary>

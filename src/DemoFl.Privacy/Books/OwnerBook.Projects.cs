@@ -3,12 +3,8 @@ namespace DemoFl.Privacy;
 // The use of projects. It is stored in the log itself, so that a rollback is detected exactly when one of the privacy budget is.
 internal sealed partial class OwnerBook
 {
-    /// <summary>A project's use so far.</summary>
-    /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
-    internal ProjectUse UseOf(string project) => LoadUsable().UseOf(project);
-
     /// <summary>The versions of the table that any project has had answers from. An analyst can compare those of two projects.</summary>
-    /// <inheritdoc cref="UseOf" path="/exception"/>
+    /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
     internal RowSetSketch.PersonSet[] ProjectTables() => [.. LoadUsable().Projects.SelectMany(use => use.Tables)];
 
     /// <summary>Charges a project before its answer is computed or sent. There are no refunds.</summary>

@@ -16,9 +16,6 @@ internal sealed class MemberDisks : IEquatable<MemberDisks>
     /// <summary>Each member once, by id.</summary>
     public IEnumerable<KeyValuePair<NodeId, DiskId>> All => _disks;
 
-    /// <summary>How many members it names.</summary>
-    public int Count => _disks.Count;
-
     /// <exception cref="ArgumentException">A member is there twice, with different disks.</exception>
     public static MemberDisks Of(IEnumerable<KeyValuePair<NodeId, DiskId>> disks) => new(disks);
 

@@ -9,9 +9,6 @@ internal sealed class ReplacementVote(RoundOrder spec, LeaderSet leaders, Leader
     private readonly Dictionary<Slot, SignedReplacement> _agreements = [];
     private SignedOffer? _offer;
 
-    /// <summary>L', with the node that is asked to take the slot.</summary>
-    public LeaderSet Next => next;
-
     public NodeId Candidate => next.Seats[slot.Index].Holder;
 
     /// <summary>The survivors have been asked: a leader agrees to one replacement a round, so there is no other candidate any more.</summary>

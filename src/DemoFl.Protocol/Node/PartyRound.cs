@@ -32,8 +32,6 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders, LeaderRoun
     private Term? _resealing;
     private bool _over;
 
-    public RoundOrder Spec => spec;
-
     /// <summary>When the party loses patience with a holder.</summary>
     public TimeSpan? Deadline { get; private set; }
 

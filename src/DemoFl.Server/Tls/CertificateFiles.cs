@@ -8,11 +8,7 @@ namespace DemoFl.Relay.Tls;
 /// <param name="Key">The private key file, which may be the same file.</param>
 internal sealed record CertificateFiles(string Certificate, string Key)
 {
-    /// <summary>Loads both. The caller disposes the result.</summary>
-    /// <exception cref="IdentityFileException">One is missing or damaged, or they do not belong together.</exception>
-    public X509Certificate2 Load() => LoadChain().Certificate;
-
-    /// <summary>Loads both, with the intermediate CA certificates in the file.</summary>
+    /// <summary>Loads both, with the intermediate CA certificates in the file. The caller disposes the result.</summary>
     /// <exception cref="IdentityFileException">One is missing or damaged, or they do not belong together.</exception>
     public OwnCertificate LoadChain() => PemFiles.LoadOwnCertificate(Certificate, Key);
 

@@ -88,12 +88,6 @@ internal sealed class ServerConnection : IDisposable
     /// <summary>The channel for vectors and envelopes.</summary>
     public GrpcChannel Bulk => Current.Bulk;
 
-    /// <summary>
-    /// SHA-256 of the server's certificate on the control connection (RFC 5929, tls-server-end-point); zero in plaintext or before the
-    /// first connection.
-    /// </summary>
-    public Hash256 Binding => Current.Binding;
-
     /// <summary>The join queue of the nodes that share these connections.</summary>
     public JoinQueue Joins { get; } = new();
 
@@ -118,18 +112,6 @@ internal sealed class ServerConnection : IDisposable
                 }
 
                 return _control ?? throw new ObjectDisposedException(nameof(ServerConnection));
-            }
-        }
-    }
-
-    /// <summary>Whether the server's certificate changed since the first connection. The next channel binds to the new one.</summary>
-    public bool HasAnotherCertificate
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _control is { IsOutdated: true };
             }
         }
     }

@@ -41,10 +41,7 @@ internal static class LedgerJob
             );
     }
 
-    /// <summary>Preprocesses an owner's dataset by the schema's public bounds.</summary>
-    public static TrainTest Prepare(TableTask task, TrainTest rows) => Prepare(task, rows, hasNoise: true);
-
-    /// <summary>The same for a job. Without noise, wide bounds need no warning, because the finished model is evaluated.</summary>
+    /// <summary>Preprocesses a dataset by the schema's public bounds. Without noise, wide bounds need no warning.</summary>
     internal static TrainTest Prepare(JobValues job, TableTask task, TrainTest rows) =>
         Prepare(task, rows, hasNoise: new LedgerKeys(job).Cost is not null);
 
