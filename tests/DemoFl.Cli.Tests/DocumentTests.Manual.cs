@@ -33,8 +33,7 @@ public sealed partial class DocumentTests
             from mention in EarlierRelease().Matches(File.ReadAllText(page))
             select $"{Path.GetFileName(page)}: {mention.Value}";
 
-        // The one exception is the text of a link to that page.
-        Assert.Equal(["threat-model.md: earlier release"], mentions);
+        Assert.Empty(mentions);
     }
 
     /// <summary>The site has only the files of that folder.</summary>

@@ -46,6 +46,11 @@ public sealed class MessageTextTests
         ("AdminToken.cs", "StartsWith(Scheme"),
         // The mark that a project's own command has stored with a denial.
         ("OwnedProject.cs", "EndNote"),
+        // The stored forms of an owner's requests and of the disclosure log's entries.
+        ("StoredPlanDetails.cs", "Harmless"),
+        ("DisclosureKeys.cs", "CohortFlows"),
+        ("CodeEntries.cs", "question.Text.StartsWith("),
+        ("PreparationEntries.cs", "question.Text.StartsWith("),
         // The name of another program's option.
         ("CodeRuntimes.cs", "\"--size \""),
         // The contents of files, and the names of units and curves.

@@ -140,17 +140,6 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
     }
 
     [Fact]
-    public void Status_OfAnEarlierServer_KeepsCodesAndTextsTogether()
-    {
-        var status = new V1.FederationStatus { Warnings = { "Theirs." } };
-
-        Relay.Services.StatusDiagnostics.Add(status, [ServerCodes.Unhealthy.Of("Ours.")]);
-
-        string[] lines = StatusCommand.TextOf(status).Split('\n');
-        Assert.Equal(["Warning: Theirs. [uncoded]", "Warning: Ours. [server-unhealthy]"], lines.TakeLast(2));
-    }
-
-    [Fact]
     public async Task Health_WithOneServerDown_SucceedsAndNamesIt()
     {
         using var closed = new ReservedPorts(1);

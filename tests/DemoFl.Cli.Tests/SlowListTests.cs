@@ -47,7 +47,7 @@ public sealed class SlowListTests
         // The empty name stands for inherited tests.
         return from space in Captures(@"namespace ([\w.]+);")
             from type in Captures(@"class (\w+Tests)\b")
-            from method in Captures(@"public (?:async )?\w+ (\w+)\(").Append("")
+            from method in Captures(@"(?:public|internal) (?:async )?\w+ (\w+)\(").Append("")
             select $"{space}.{type}.{method}";
     }
 }

@@ -44,14 +44,13 @@ public sealed class StoredTreesTests : FolderTests
     [InlineData("coopetitive-release-2")]
     [InlineData("coopetitive-release-3")]
     [InlineData("private-release-3")]
-    public void Next_AStateWithFixedBins_EndsTheRunWithAdvice(string name)
+    public void Next_AStateWithFixedBins_IsRefusedWithAdvice(string name)
     {
         var run = new StoredTreeRun(new TreeRun(Rounds + 1));
 
-        var end = Assert.IsType<NextStep.End>(run.Next(StateOf(name)));
+        var refusal = Assert.Throws<InvalidDataException>(() => run.Next(StateOf(name)));
 
-        Assert.False(end.Succeeded);
-        Assert.Contains("job retry", end.Reason, StringComparison.Ordinal);
+        Assert.Contains("job retry", refusal.Message, StringComparison.Ordinal);
         Assert.Null(run.ProgressOf(StateOf(name)));
     }
 

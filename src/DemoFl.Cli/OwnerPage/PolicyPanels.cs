@@ -94,7 +94,7 @@ internal static class PolicyPanels
                 ProtectionLevel.Dp => "has level dp: it answers only with noise (differential privacy).",
                 ProtectionLevel.Audited => "has level audited: queries that could single out rows are answered and logged.",
                 ProtectionLevel.Strict => "has level strict: queries that could single out rows need your approval.",
-                _ => "has no level set: it answers at level strict, and also some weaker rounds.",
+                _ => "has no level set: it answers at level strict, and also standardises columns for a job without a schema.",
             };
             yield return $"{(name == DataSettings.Unnamed ? "Your data" : $"The dataset '{name}'")} {rule}";
         }

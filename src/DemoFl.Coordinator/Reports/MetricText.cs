@@ -35,7 +35,7 @@ internal static class MetricText
         return string.Join(", ", new[] { ofServer, ofParties }.Where(text => text.Length > 0).DefaultIfEmpty("not evaluated"));
     }
 
-    /// <inheritdoc cref="OfRound(Judgement, Judgement, ValueList{MetricSum})"/>
+    /// <inheritdoc cref="OfRound(Judgement, Judgement, ValueList{MetricSum}, bool)"/>
     public static string OfRound(RoundReport report) =>
         OfRound(
             new Judgement(report.Loss, report.Accuracy),

@@ -85,7 +85,7 @@ internal sealed class BestModel
             metadata["validation"] = "true";
         }
 
-        CheckpointFile.Write(_path, job.Parameters, () => model.Parameters, metadata);
+        CheckpointFile.Write(_path, job.ListedTensors, () => model.Parameters, metadata);
         (Round, _judged) = (round, judged);
     }
 

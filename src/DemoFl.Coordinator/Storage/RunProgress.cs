@@ -45,8 +45,8 @@ internal sealed record RunProgress(
         return records[0].RunCreated.Job == job.Text
             ? progress
             : throw new InvalidDataException(
-                $"{path} belongs to another job.\n  there: {records[0].RunCreated.Job}\n  here:  {job.Text}\n"
-                    + "Resume with the original settings, or start the job again with `demofl job retry` or in a new folder.");
+                $"{path} belongs to another job. Resume with its settings, or start again with `demofl job retry` or in a new folder."
+                    + $"\n  there: {records[0].RunCreated.Job}\n  here:  {job.Text}");
     }
 
     /// <summary>The journal read from its beginning, of whatever job.</summary>

@@ -9,7 +9,7 @@ internal static class GeneralCodes
         "uncoded",
         Analyst,
         "The warning comes from a program or a stored file that has no codes.",
-        "Follow its text. Upgrade that program to get a specific code."
+        "Follow its text."
     );
 
     public static readonly DiagnosticCode JobPathAmbiguous = new(

@@ -15,8 +15,8 @@ internal static class MarketCodes
     public static readonly DiagnosticCode NoGuarantees = new(
         "sale-no-guarantees",
         Analyst,
-        "A member or the server has not upgraded, so the sale guarantees neither the pay nor the validators' privacy.",
-        "Upgrade the server and the members, and order again."
+        "A stored sale is on the market's first contract, which guarantees neither the pay nor the validators' privacy.",
+        "Order again."
     );
 
     public static readonly DiagnosticCode RolesAssigned = new(

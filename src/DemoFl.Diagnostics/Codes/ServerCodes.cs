@@ -59,7 +59,7 @@ internal static class ServerCodes
         "roster-not-followed",
         Operator,
         "Some nodes follow no signed roster, so they do not learn that a member was removed.",
-        "Upgrade them and give them the signed `--roster`, or copy each version over their file."
+        "Give them the signed `--roster`, or copy each version over their file."
     );
 
     public static readonly DiagnosticCode AuditUnwritable = new(
@@ -178,8 +178,8 @@ internal static class ServerCodes
     public static readonly DiagnosticCode SumsRemain = new(
         "query-sums-remain",
         Operator,
-        "The sums of a failed query, which can hold small counts, remain in a replicated run folder. The coordinator runs an earlier "
-            + "release, or this member missed the end.",
+        "The sums of a failed query, which can hold small counts, remain in a replicated run folder, because this member missed the "
+            + "end of the run.",
         "Delete the run folder on every server or institution."
     );
 

@@ -101,8 +101,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode SgdFallback = new(
         "sgd-fallback",
         Analyst,
-        "The run uses SGD instead of L-BFGS, because a node has a custom trainer or is too old to compute gradients.",
-        "Use the built-in trainer and upgrade the node, or set `solver` to `sgd`."
+        "The run uses SGD instead of L-BFGS, because a node has a custom trainer.",
+        "Use the built-in trainer, or set `solver` to `sgd`."
     );
 
     public static readonly DiagnosticCode FitInterrupted = new(

@@ -43,7 +43,7 @@ internal static class PolicySettings
         new(
             "level",
             "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
-            "weakest protection level accepted. If unset, the node accepts strict, and also weaker rounds with a warning",
+            "weakest protection level accepted. If unset, the node accepts strict, and also `standardize` without a schema",
             IsList: true,
             WithLevels
         ),

@@ -133,7 +133,10 @@ internal sealed class AttackedRound : IDisposable
         var encoding = new EncodingRules(32, 0.5, 1_000, Lanes.LossFractionBits, Encoding.MinClip, Encoding.MaxClip);
         var training = new TrainingPlan(scene.Model.Name, scene.Model.Layout.Length, 1, 32, 0.05, 0, 0, AttackScene.Seed);
         var patience = TimeSpan.FromSeconds(30);
-        return new CoordinatorRules(
+        var rules = new CoordinatorRules(
             run, scene.Leaders, ElectionMode.First, TimeSpan.Zero, patience, scene.Parts.Count, 1, 3, layout, encoding, training, patience, patience, 1);
+
+        // This selects the papers' round, in which each leader sends its sum of masks separately, so that the adversary sees every part.
+        return rules with { SumsStaySecret = true };
     }
 }

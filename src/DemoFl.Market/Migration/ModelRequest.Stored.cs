@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace DemoFl.Market;
 
 // A request is signed, so a stored one cannot be rewritten. These properties tell the rules under which it was made.
@@ -8,6 +10,11 @@ internal sealed partial record ModelRequest
     /// may lack it, and its ID in the contract follows from the pay that it was signed with.
     /// </summary>
     public bool PaysByParticipants { get; init; }
+
+    /// <summary>Whether the sale was paid as DeltaML did in 2019, by the error of each owner's own model.</summary>
+    [JsonPropertyName("isLegacy")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PaysByOwnModels { get; init; }
 
     /// <summary>False for a request that was made for release 3's constant momentum.</summary>
     public bool RampsMomentum { get; init; }

@@ -189,7 +189,7 @@ internal sealed class ViewOfMember(Member member)
 
         // As in the contract: contribution is the leave-one-out increase in error. If all are zero, shares are equal.
         long[]? missed = null;
-        if (sale.Facts.Found is { } found)
+        if (sale.Facts.Found is { } found && !agreed.Request.PaysByOwnModels)
         {
             missed = [.. found.Others.Select(error => Math.Max(0, error - found.Last))];
         }

@@ -34,6 +34,8 @@ internal static class AnnouncedJob
         job.Noise is not null ? "the round trains without noise, but this node joined a job with differential privacy"
         : !job.HasWeights ? $"the round's task is training, but this node joined a job for {job.Label}"
         : order.Details is null ? "the round lacks the details of its purpose and its limits"
+        : order.Training.Stage != TrainingStage.Training && job.Table is { IsAgreed: true }
+            ? "the round measures columns without a protection level, but this node joined a job with a schema"
         : order.Training.Dimension != job.Dimension
             ? $"the round has {order.Training.Dimension} parameters, but the job that this node joined has {job.Dimension}"
         : order.Training.Table != (job.Table is { IsAgreed: true } table ? table.Hash : null) ? "the round's columns differ from those of the job that this node joined"

@@ -52,7 +52,7 @@ internal sealed class ColumnVersion
     {
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]++;
-        CountBlank(value, 1);
+        CountBlank(value);
         Checksum += IsBlank(value) ? 0 : mixed;
         Digest += Mixing.Of(mixed + (ulong)row);
     }
@@ -75,11 +75,11 @@ internal sealed class ColumnVersion
     /// <summary>Whether a value is a zero or an empty cell.</summary>
     internal static bool IsBlank(ulong value) => value == 0 || value == Empty;
 
-    private void CountBlank(ulong value, int step)
+    private void CountBlank(ulong value)
     {
         if (IsBlank(value) && Blanks is var (zeros, empties))
         {
-            Blanks = value == 0 ? (zeros + step, empties) : (zeros, empties + step);
+            Blanks = value == 0 ? (zeros + 1, empties) : (zeros, empties + 1);
         }
     }
 

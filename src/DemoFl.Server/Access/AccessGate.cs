@@ -48,7 +48,7 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
         }
 
         bool isGreeting = http.Request.Path == AccessTable.Greeting;
-        return isGreeting && VersionHeader.Mismatch(stated, "the calling member", "the called member") is { } reason
+        return isGreeting && VersionHeader.Mismatch(stated, "your site", "this peer") is { } reason
             ? Refused(StatusCode.FailedPrecondition, reason)
             : null;
     }

@@ -46,7 +46,7 @@ internal sealed class JobAdoption(JobStore store, IJobDesk desk)
             bool hasRun = File.Exists(journal) || job.RoundsCommitted > 0;
             if (
                 named.Length == 0
-                || (hasRun && Journal.CreationIn(Journal.Peek(journal).Records, journal).Job != desk.Make(job.Settings, folder).Text)
+                || (hasRun && Journal.CreationIn(Journal.Peek(journal).Records, journal).Job != desk.Make(job.Settings).Text)
             )
             {
                 return [];

@@ -47,6 +47,6 @@ internal enum RejectionCause
     /// <summary>It proved its identity but was not admitted.</summary>
     Refused,
 
-    /// <summary>Its release lacks a feature that the run needs.</summary>
+    /// <summary>It lacks an ability that the run needs.</summary>
     Outdated,
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
 
 namespace DemoFl.Relay.Tls;

@@ -2,7 +2,6 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
-using DemoFl.Protocol;
 using DemoFl.Wire;
 using Grpc.Core;
 using Grpc.Net.Client;

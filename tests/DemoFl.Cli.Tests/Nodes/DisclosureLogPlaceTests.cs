@@ -37,7 +37,6 @@ public sealed class DisclosureLogPlaceTests : FolderTests
     [InlineData(".questions")]
     [InlineData(".asked")]
     [InlineData(".weights")]
-    [InlineData(".formats")]
     [InlineData(".steps")]
     public void Prepare_OnlyAFileBesideTheLogHasGrown_ItMovesAlong(string suffix)
     {

@@ -190,7 +190,8 @@ public sealed class OwnerPageAccessTests : FolderTests
     {
         string[] values = ["7", "0.005", "7s", "true", "false", "masked", "dp", new('a', 32)];
         string unlimited = WordsOf(new OwnerPolicy());
-        Assert.All(PolicySettings.All, setting =>
+        string[] alwaysEnforced = ["hybrid-keys", "signed-code"];
+        Assert.All(PolicySettings.All.Where(setting => !alwaysEnforced.Contains(setting.Key)), setting =>
             Assert.Contains(values, value => setting.Apply(new OwnerPolicy(), [value]) is { } policy && WordsOf(policy) != unlimited)
         );
 

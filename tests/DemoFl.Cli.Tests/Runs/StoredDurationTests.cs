@@ -1,3 +1,4 @@
+using DemoFl.Cli.Tests.Errors;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
@@ -38,7 +39,12 @@ public sealed class StoredDurationTests : FolderTests
     {
         var refusal = Assert.Throws<InvalidDataException>(() => Resume(stored));
 
-        Assert.Contains("Start it again with job retry", refusal.Message, StringComparison.Ordinal);
+        ErrorTable.AssertSays(
+            "The run cannot resume: it began with DemoFl 0.4.0 or earlier, which read durations or held out rows differently. "
+                + "Its models are kept. Start it again with job retry, or in a new folder.",
+            2,
+            refusal.Message
+        );
     }
 
     /// <summary>Resumes a run whose checkpoint has this task; the job's own for null.</summary>

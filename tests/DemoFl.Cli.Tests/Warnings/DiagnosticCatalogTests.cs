@@ -50,13 +50,13 @@ public sealed class DiagnosticCatalogTests
 
     /// <summary>A warning that is printed by hand has no code, so scripts can neither fail on it nor ignore it.</summary>
     [Fact]
-    public void Sources_OutsideCompatibility_SpellNoWarningByHand()
+    public void Sources_OutsideMigration_SpellNoWarningByHand()
     {
         string[] files = [.. Sources().Where(path => Regex.IsMatch(File.ReadAllText(path), "\"[^\"\n]*(Warning: |WARNING)"))];
 
         // The reader of earlier releases' pages has one, which shows that the search works.
         Assert.NotEmpty(files);
-        Assert.All(files, path => Assert.Equal("Compatibility", Path.GetFileName(Path.GetDirectoryName(path))));
+        Assert.All(files, path => Assert.Equal("Migration", Path.GetFileName(Path.GetDirectoryName(path))));
     }
 
     private static HashSet<string> CodesInR() =>

@@ -156,7 +156,7 @@ public sealed class ExactAveragingTests
     }
 
     [Fact]
-    public async Task Run_RoundsAsOlderNodesKnowThem_NamesTheTensorsThatAllClipped()
+    public async Task Run_ClippedRounds_NameTheTensorsThatAllClipped()
     {
         var job = ExternalJob.Of(3, "rounds=1");
         await using var federation = await Federation.StartAsync(job with { Rules = job.Rules with { Options = null } });
@@ -166,7 +166,7 @@ public sealed class ExactAveragingTests
 
         var clipping = Assert.Single(Report(federation).Rounds).Clipping!;
         Assert.Equal(new Dictionary<string, ulong> { ["t2"] = 6 }, clipping.Tensors);
-        Assert.Null(clipping.ExcessExamples);
+        Assert.Equal((ulong)Counts.Sum(count => Math.Max(0, count - 1_000)), clipping.ExcessExamples);
     }
 
     [Fact]

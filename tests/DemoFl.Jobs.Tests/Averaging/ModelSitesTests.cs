@@ -24,8 +24,7 @@ public sealed class ModelSitesTests
 
         var report = JsonNode.Parse(await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)))!;
 
-        // These rules cap the parties' weights, which has a warning of its own.
-        var warning = Assert.Single(report["diagnostics"]!.AsArray(), found => (string?)found!["code"] != "averaging-inexact")!;
+        var warning = Assert.Single(report["diagnostics"]!.AsArray(), found => (string?)found!["code"] == "members-absent")!;
         Assert.StartsWith("no round included harbour (offline);", (string?)warning["text"], StringComparison.Ordinal);
         Assert.Equal(["offline", "not sampled"], report["sites"]!["absent"]!.AsArray().Select(member => (string?)member!["reason"]));
         Assert.Equal(3, ModelAttendance.ReportIn(federation.RunFile(""))!.Sites!.TookPart.Length);

@@ -116,6 +116,8 @@ public sealed class AnnouncedJobTests
         Assert.Null(AnnouncedJob.Objection(job, spec));
         Assert.Contains("columns differ", AnnouncedJob.Objection(job, spec with { Training = training with { Table = Hash256.Of([1]) } }), StringComparison.Ordinal);
         Assert.Contains("columns differ", AnnouncedJob.Objection(job, spec with { Training = training with { Table = null } }), StringComparison.Ordinal);
+        var means = spec with { Training = training with { Stage = TrainingStage.Means } };
+        Assert.Contains("without a protection level", AnnouncedJob.Objection(job, means), StringComparison.Ordinal);
         Assert.NotEqual(spec.Digest, (spec with { Training = training with { Table = Hash256.Of([1]) } }).Digest);
 
         announced.Table = "{}";

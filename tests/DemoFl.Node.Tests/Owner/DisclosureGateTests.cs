@@ -23,7 +23,7 @@ public sealed class DisclosureGateTests : FolderTests
     };
 
     [Theory]
-    [InlineData(null, "Training ByName Release2 Strict Dp Approved")]
+    [InlineData(null, "Training ByName WithoutLevel Strict Dp Approved")]
     [InlineData("audited", "Training ByName Audited Strict Dp Approved")]
     [InlineData("strict", "Training ByName Strict Dp Approved")]
     [InlineData("dp", "Dp")]

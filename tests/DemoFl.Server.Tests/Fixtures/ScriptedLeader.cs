@@ -22,10 +22,14 @@ internal sealed class ScriptedLeader(ScriptedNode node)
     /// <summary>From the open round to the released sum.</summary>
     public async Task CloseAsync(RoundSpec spec, Func<Protocol.RoundDigest, Protocol.RoundDigest>? change = null, Func<uint, Task>? release = null)
     {
-        // It has not signed early, and holding nothing in that attempt leads to a full one.
-        await node.ExpectAsync(f => f.HoldingsAsked);
-        await node.SayAsync(new NodeMessage.HoldingsReported(spec.Round, Attempt.First, []));
         var asked = await node.ExpectAsync(f => f.HoldingsAsked);
+        if (asked.Attempt == Attempt.First.Number)
+        {
+            // It has not signed early, and holding nothing in that attempt leads to a full one.
+            await node.SayAsync(new NodeMessage.HoldingsReported(spec.Round, Attempt.First, []));
+            asked = await node.ExpectAsync(f => f.HoldingsAsked);
+        }
+
         var attempt = new Attempt((int)asked.Attempt);
         await node.SayAsync(new NodeMessage.HoldingsReported(
             spec.Round, attempt, [.. asked.Uploaded.Select(c => Field.Node(c.Party, "party"))]));

@@ -8,18 +8,21 @@ public sealed class PassingFaultTests : FolderTests
 {
     private const string Unreachable = "its trainer cannot be reached";
 
+    private static readonly Decline Outage = new(DeclineCause.TrainerUnreachable, Unreachable);
+
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
     [Theory]
-    [InlineData(Unreachable, "trainer")]
-    [InlineData("sending the vector failed: this node cannot record what it sends", "node_disk")]
-    public async Task Job_WhosePartyHasAnOutage_SaysWhyItWaitsAndContinues(string reason, string cause)
+    [InlineData(DeclineCause.TrainerUnreachable, Unreachable, "trainer")]
+    [InlineData(DeclineCause.Unrecorded, "sending the vector failed: this node cannot record what it sends", "node_disk")]
+    internal async Task Job_WhosePartyHasAnOutage_SaysWhyItWaitsAndContinues(DeclineCause kind, string reason, string cause)
     {
         await using var service = await TestService.StartAsync(Folder.Path);
         await service.SubmitAsync();
         var node = await service.JoinAsync("alice");
         string waiting = $"too few parties can answer; alice ({reason}); it fails after 2030-01-01 00:30:00Z (gather-deadline)";
-        ulong declined = await DeclineAsync(service, node, reason, Step, (job, round) => round >= 3 && job.Waiting == waiting);
+        var decline = new Decline(kind, reason);
+        ulong declined = await DeclineAsync(service, node, decline, Step, (job, round) => round >= 3 && job.Waiting == waiting);
         Assert.Equal([$"job 1: {waiting}"], (await service.StatusAsync()).Waiting);
         Assert.Matches($"demofl_job_waits.*demofl_cause=\"{cause}\"", await service.MetricsAsync());
         Assert.Matches("demofl_job_waits.*demofl_site=\"alice\"", await service.MetricsAsync());
@@ -42,7 +45,7 @@ public sealed class PassingFaultTests : FolderTests
         await OpenedAsync(service, 2);
         var began = service.Clock.GetUtcNow();
         await (isReported ? node.SayAsync(new NodeMessage.Availability(Unreachable)) : Task.CompletedTask);
-        ulong last = await DeclineAsync(service, node, Unreachable, TimeSpan.FromSeconds(20), (_, _) => false);
+        ulong last = await DeclineAsync(service, node, Outage, TimeSpan.FromSeconds(20), (_, _) => false);
 
         var job = await service.ShowAsync(1);
         Assert.Equal($"gather-deadline passed: too few parties can answer; alice ({Unreachable})", job.Reason);
@@ -74,7 +77,7 @@ public sealed class PassingFaultTests : FolderTests
         await node.SayAsync(new NodeMessage.Declined(new Round(1), "no"));
         await OpenedAsync(service, 2);
         await node.SayAsync(new NodeMessage.Availability(Unreachable));
-        await node.SayAsync(new NodeMessage.Declined(new Round(2), Unreachable));
+        await node.SayAsync(Outage.ToMessage(new Round(2)));
         await service.SubmitAsync();
         await service.UntilAsync(2, job => job.State == JobState.Running, Step);
         await service.Jobs.StopAsync(new JobNumber { Number = 2 }, ScriptedJobs.Call);
@@ -167,7 +170,7 @@ public sealed class PassingFaultTests : FolderTests
     private static async Task<ulong> DeclineAsync(
         TestService service,
         ScriptedNode node,
-        string reason,
+        Decline decline,
         TimeSpan step,
         Func<JobEntry, ulong, bool> isEnough
     )
@@ -178,7 +181,7 @@ public sealed class PassingFaultTests : FolderTests
             var status = await service.StatusAsync();
             if (status.Round > declined)
             {
-                await node.SayAsync(new NodeMessage.Declined(new Round(declined = status.Round), reason));
+                await node.SayAsync(decline.ToMessage(new Round(declined = status.Round)));
             }
 
             service.Clock.Advance(status.Phase == nameof(CoordinatorPhase.BackingOff) ? step : TimeSpan.Zero);

@@ -42,11 +42,9 @@ internal static class LedgerJob
     }
 
     /// <summary>Preprocesses a dataset by the schema's public bounds. Without noise, wide bounds need no warning.</summary>
-    internal static TrainTest Prepare(JobValues job, TableTask task, TrainTest rows) =>
-        Prepare(task, rows, hasNoise: new LedgerKeys(job).Cost is not null);
-
-    private static TrainTest Prepare(TableTask task, TrainTest rows, bool hasNoise)
+    internal static TrainTest Prepare(JobValues job, TableTask task, TrainTest rows)
     {
+        bool hasNoise = new LedgerKeys(job).Cost is not null;
         PublicBounds.WarnOfLooseBounds("the ledger's data", task, rows.Train, checksSpan: hasNoise);
         return new(PublicBounds.Prepared(task, rows.Train), PublicBounds.Prepared(task, rows.Test));
     }

@@ -76,11 +76,11 @@ internal sealed class PoisonedRun
         while (subject.Next(state) is NextStep.Ask { Question: var question })
         {
             round = round.Next;
-            var order = question.Order(
-                rules,
-                round,
-                question.Exactly.IsEmpty ? [.. _parties.Keys.Select(id => new NodeId(id))] : question.Exactly
-            );
+            var parties = question.Exactly.IsEmpty ? [.. _parties.Keys.Select(id => new NodeId(id))] : question.Exactly;
+
+            // The comparison of rules needs neither calibration nor the parties' metrics.
+            var plain = question is TrainingQuestion training ? training with { Details = null, IsWide = false } : question;
+            var order = plain.Order(rules, round, parties);
             state = subject.Take(state, order, await SumAsync(order, new Content(state.Content))).State;
         }
 

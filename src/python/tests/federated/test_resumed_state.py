@@ -265,12 +265,11 @@ def test_a_strategy_whose_state_is_not_in_the_folder_is_refused_until_it_has_tha
     first = Momentum()
     interrupt(parties, strategy=first)
     shutil.rmtree("run/local")
+    warnings.filterwarnings("ignore", ".*lacks the earlier values")  # it may precede the error, and the report keeps it
 
     with pytest.raises((demofl.Error, ValueError), match="lacks the earlier values of 'velocity'; set them"):
         demofl.run(parties, strategy=Momentum(), resume=True, **SETTINGS)
 
-    with warnings.catch_warnings():
-        warnings.filterwarnings("ignore", ".*lacks the earlier values")  # the report keeps the refused attempt
-        result = demofl.run(parties, strategy=first, resume=True, **SETTINGS)
+    result = demofl.run(parties, strategy=first, resume=True, **SETTINGS)
 
     assert result.model["0"][0] == pytest.approx(plain_loop(), abs=1e-4)

@@ -104,7 +104,10 @@ internal sealed class ServedJob(Step step, Relay.Job job, JobOffer offer, string
             rules.KMin,
             default,
             default
-        );
+        )
+        {
+            HasChecksum = true,
+        };
     }
 
     private (RoundOrder, ReadOnlyMemory<byte>) Call()
@@ -118,5 +121,5 @@ internal sealed class ServedJob(Step step, Relay.Job job, JobOffer offer, string
     }
 
     private SubjectOrder OrderOf(SubjectTerms terms) =>
-        new(offer.Run, new Round(_round), terms, job.Rules.Layout, [.. _ids], _ids.Length, default, default);
+        new(offer.Run, new Round(_round), terms, job.Rules.Layout, [.. _ids], _ids.Length, default, default) { HasChecksum = true };
 }
