@@ -91,13 +91,15 @@ public sealed class ArchitectureTests
     {
         string[] shared =
         [
-            "get_Absent", "get_AwaitsQuestion", "get_Away", "get_CodeTerms", "get_EndsCall", "get_IsOnlyRollCall", "get_SettleAfter",
-            "get_TooSmall", "set_Away", "set_Capabilities", "set_Code", "set_CodeTerms", "set_DescribeChangedSites", "set_EndsRun",
-            "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_IsBestByGiven", "set_NeedsEverySite", "set_SettleAfter",
-            "set_SharesTestRows", "set_Sites", "set_TooSmall",
+            "WaitAt", "get_Absent", "get_AwaitsQuestion", "get_Away", "get_CodeTerms", "get_EndsCall", "get_IsOnlyRollCall",
+            "get_SettleAfter", "get_TooSmall", "set_Away", "set_Code", "set_CodeTerms", "set_DescribeChangedSites", "set_EndsRun",
+            "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_IsBestByGiven", "set_IsWide", "set_NeedsEverySite",
+            "set_SettleAfter", "set_SharesTestRows", "set_Sites", "set_TooSmall",
         ];
 
-        Assert.Equal(shared, InternalMembersUsedOf("DemoFl.Protocol"));
+        string[] used = [.. InternalMembersUsedOf("DemoFl.Protocol")];
+
+        Assert.True(shared.SequenceEqual(used), $"The hosts use: {string.Join(", ", used)}");
     }
 
     [Fact]

@@ -88,6 +88,7 @@ internal static class StudyMigration
     public static InvalidDataException CannotResume() =>
         new(
             "The question was begun with the methods of an earlier release, which cannot be continued. "
-                + "Ask it again with `demofl job retry`, or in a new folder."
+                + "If it has finished, read its result from the `result.*` files in its folder. "
+                + "Otherwise ask it again with `demofl job retry`, or in a new folder."
         );
 }

@@ -1,10 +1,11 @@
+using DemoFl.Analytics.Migration;
 using DemoFl.Relay;
 
 namespace DemoFl.Jobs;
 
 /// <summary>
 /// Up to release 8, statistics and regressions that named no level were announced without one. A job's text identifies its stored run, so
-/// it keeps that name.
+/// it keeps that name. Such a run may also be a <see cref="FinishedQuery"/>.
 /// </summary>
 internal static class QueryTexts
 {
@@ -16,6 +17,6 @@ internal static class QueryTexts
         }
 
         string text = job.Text.Replace($" subject={job.Subject!.Name} ", $" subject={values.Task.Name} ", StringComparison.Ordinal);
-        return job with { Text = text };
+        return job with { Text = text, Subject = new FinishedQueryRun(job.Subject) };
     }
 }

@@ -18,22 +18,19 @@ public sealed class PackageTests : FolderTests
             <RestoreAdditionalProjectSources>PACKAGES</RestoreAdditionalProjectSources>
           </PropertyGroup>
           <ItemGroup>
-            <PackageReference Include="DemoFl.Node" Version="{Version}" />
-            <PackageReference Include="DemoFl.Jobs" Version="{Version}" />
+            <PackageReference Include="DemoFl.Sdk" Version="{Version}" />
           </ItemGroup>
         </Project>
         """;
 
     private const string Program = """
-        using DemoFl.Jobs;
-        using DemoFl.Node.Tests.Examples;
-        using Microsoft.Extensions.Logging.Abstractions;
+        using DemoFl.Sdk;
 
-        string data = JobFile.Parse("data: 'DATA'", []).Data;
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        var parties = new[] { "ada", "bob", "cyd" }.Select(name => new Hospital(TextWriter.Null).TakePartAsync(
-            new Uri(args[0]), name, args[1], data, NullLogger<DemoFl.Node.Node>.Instance, stop.Token));
-        Console.WriteLine(string.Join('\n', await Task.WhenAll(parties)));
+        var options = new JoinOptions { Server = args[0], KeysFolder = args[1] };
+        var parties = new[] { "ada", "bob", "cyd" }.Select(name => new Party(name, (_, _) => new RoundSummary(100, 0.5)));
+        var results = await Task.WhenAll(parties.Select(party => Federation.JoinAsync(party, options, cancellationToken: stop.Token)));
+        Console.WriteLine($"{results.Count(result => result.Model is not null)} parties have the model");
         """;
 
     [LinuxFact]
@@ -56,11 +53,7 @@ public sealed class PackageTests : FolderTests
 
         string program = Directory.CreateDirectory(Folder["program"]).FullName;
         File.WriteAllText(Path.Combine(program, "program.csproj"), Project.Replace("PACKAGES", packages, StringComparison.Ordinal));
-        File.WriteAllText(Path.Combine(program, "Program.cs"), Program.Replace("DATA", Small.Data, StringComparison.Ordinal));
-        File.Copy(
-            Path.Combine(Repository.Root, "tests", "DemoFl.Node.Tests", "Examples", "Hospital.cs"),
-            Path.Combine(program, "Hospital.cs")
-        );
+        File.WriteAllText(Path.Combine(program, "Program.cs"), Program);
         await RunAsync("dotnet", "build", program, "-o", Folder["built"], "-v", "quiet");
 
         using var server = Demofl.StartProgram(
@@ -69,7 +62,7 @@ public sealed class PackageTests : FolderTests
         );
         string address = (await server.EventAsync("listening")).Text("address");
         Assert.Contains(
-            "1 round committed",
+            "3 parties have the model",
             await RunAsync("dotnet", Path.Combine(Folder["built"], "program.dll"), address, Folder["keys"]),
             StringComparison.Ordinal
         );

@@ -208,5 +208,6 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
     {
         var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => Sites.AskAsync(job, stored: stored));
         Assert.Contains("job retry", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("`result.*`", refusal.Message, StringComparison.Ordinal);
     }
 }

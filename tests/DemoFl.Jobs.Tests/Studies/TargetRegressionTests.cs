@@ -76,6 +76,7 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
             var resumed = sites.AskAsync(JobOf("binomial", "auto", Columns[0]), stored: new(Encoding.UTF8.GetBytes(state)));
             var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => resumed);
             Assert.Contains("job retry", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains("`result.*`", refusal.Message, StringComparison.Ordinal);
         }
     }
 

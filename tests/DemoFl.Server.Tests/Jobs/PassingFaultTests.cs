@@ -10,6 +10,8 @@ public sealed class PassingFaultTests : FolderTests
 
     private static readonly Decline Outage = new(DeclineCause.TrainerUnreachable, Unreachable);
 
+    private static readonly NodeMessage.Availability Unavailable = new(Unreachable) { Cause = Outage.Cause };
+
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
     [Theory]
@@ -44,7 +46,7 @@ public sealed class PassingFaultTests : FolderTests
         await CommitAsync(service, node, 1);
         await OpenedAsync(service, 2);
         var began = service.Clock.GetUtcNow();
-        await (isReported ? node.SayAsync(new NodeMessage.Availability(Unreachable)) : Task.CompletedTask);
+        await (isReported ? node.SayAsync(Unavailable) : Task.CompletedTask);
         ulong last = await DeclineAsync(service, node, Outage, TimeSpan.FromSeconds(20), (_, _) => false);
 
         var job = await service.ShowAsync(1);
@@ -76,7 +78,7 @@ public sealed class PassingFaultTests : FolderTests
         await OpenedAsync(service, 1);
         await node.SayAsync(new NodeMessage.Declined(new Round(1), "no"));
         await OpenedAsync(service, 2);
-        await node.SayAsync(new NodeMessage.Availability(Unreachable));
+        await node.SayAsync(Unavailable);
         await node.SayAsync(Outage.ToMessage(new Round(2)));
         await service.SubmitAsync();
         await service.UntilAsync(2, job => job.State == JobState.Running, Step);

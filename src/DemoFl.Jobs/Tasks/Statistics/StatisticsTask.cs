@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Output;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -60,6 +61,11 @@ internal sealed class StatisticsTask : QueryTask
     public override TaskResult Result(string checkpoint)
     {
         byte[] state = File.ReadAllBytes(checkpoint);
+        if (FinishedQuery.Find(state) is { } finished)
+        {
+            return finished.Result;
+        }
+
         return PrivateQuery.IsIn(state) ? PrivateQueryResult.Of(state) : StatisticsResult.Of(new StatisticsPlan(StatisticsState.In(state)));
     }
 }

@@ -3,6 +3,7 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Relay;
+using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
@@ -74,6 +75,9 @@ internal sealed class RegressionTask : StudyTask
         var job = JobOf(values, run, begin, TargetRegression.LongestAnswer(question), TargetRegression.Rounds, Name);
         return QueryTexts.AsStored(job, values);
     }
+
+    public override TaskResult Result(string checkpoint) =>
+        FinishedQuery.Find(File.ReadAllBytes(checkpoint))?.Result ?? base.Result(checkpoint);
 
     /// <summary>The schema's target on the listed columns, or on all inputs.</summary>
     private static string FormulaOf(JobValues values)

@@ -107,6 +107,7 @@ internal sealed class ServedJob(Step step, Relay.Job job, JobOffer offer, string
         )
         {
             HasChecksum = true,
+            Details = new RoundDetails(RoundPurpose.Update, Index: 1, Rounds: 1, job.Parameters.Tensors.Count),
         };
     }
 
