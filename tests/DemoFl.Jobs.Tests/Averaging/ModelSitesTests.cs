@@ -24,6 +24,9 @@ public sealed class ModelSitesTests
 
         var report = JsonNode.Parse(await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)))!;
 
+        // A fraction below 1 has a diagnostic of its own.
+        var codes = report["diagnostics"]!.AsArray().Select(found => (string?)found!["code"]).Order(StringComparer.Ordinal);
+        Assert.Equal(["members-absent", "ranked-by-sample"], codes);
         var warning = Assert.Single(report["diagnostics"]!.AsArray(), found => (string?)found!["code"] == "members-absent")!;
         Assert.StartsWith("no round included harbour (offline);", (string?)warning["text"], StringComparison.Ordinal);
         Assert.Equal(["offline", "not sampled"], report["sites"]!["absent"]!.AsArray().Select(member => (string?)member!["reason"]));
