@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 
 namespace DemoFl.Learning;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

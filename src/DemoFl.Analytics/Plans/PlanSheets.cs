@@ -1,6 +1,7 @@
 using System.Text;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Commands;
+using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Projects;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Marketplace;
 using DemoFl.Node.Standby;

@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Cli.Commands.Projects;
+using DemoFl.Consent;
 using DemoFl.Hosting.Projects;
 using DemoFl.Privacy;
 

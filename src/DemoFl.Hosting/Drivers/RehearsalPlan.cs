@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;

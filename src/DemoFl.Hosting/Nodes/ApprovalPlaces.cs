@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Learning;

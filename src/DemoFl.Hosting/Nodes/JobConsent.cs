@@ -1,5 +1,6 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
+using DemoFl.Consent;
 using DemoFl.Hosting.Projects;
 using DemoFl.Identity;
 using DemoFl.JobCode;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
@@ -16,7 +17,7 @@ internal static class KeptModel
         string path = Path.Combine(folder, offer.Terms.HasWeights ? "model.safetensors" : "checkpoint.state");
         DurableFile.Write(path, checkpoint.WriteTo);
         DurableFile.Write(Path.Combine(folder, "job.json"), file =>
-            JsonSerializer.Serialize(file, JobRequests.Of(offer), Privacy.JobRequestJson.Default.JobRequest)
+            JsonSerializer.Serialize(file, JobRequests.Of(offer), JobRequestJson.Default.JobRequest)
         );
         if (offer.Terms.HasWeights)
         {

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Consent;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;

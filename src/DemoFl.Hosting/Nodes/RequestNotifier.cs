@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading.Channels;
+using DemoFl.Consent;
 using DemoFl.Hosting.Processes;
 using DemoFl.Privacy;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Wire;

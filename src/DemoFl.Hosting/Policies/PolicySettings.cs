@@ -1,4 +1,5 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;

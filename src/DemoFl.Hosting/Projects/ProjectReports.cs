@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.V1;
 using DemoFl.Wire;

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.V1;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Privacy;
 using DemoFl.Storage;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 
 namespace DemoFl.JobCode;

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Learning;
 
@@ -33,7 +34,7 @@ internal static class TaskRegistry
 
     /// <summary>The names that owners can allow.</summary>
     public static IEnumerable<string> Consents =>
-        Handlers.Select(handler => handler.Consent).Except([Privacy.ProjectTerms.Key]).Order(StringComparer.Ordinal);
+        Handlers.Select(handler => handler.Consent).Except([ProjectTerms.Key]).Order(StringComparer.Ordinal);
 
     public static IEnumerable<PartyHandler> Handlers => All.SelectMany(task => task.Handlers);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -28,7 +29,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
     /// <summary>Whether a revealed sum may be exact and over two sites, so that each learns the other's part.</summary>
-    public bool HasTwoSites => Terms is { KMin: <= Privacy.TwoSites.Count, Noise: null, Delivery.HasLeaders: true };
+    public bool HasTwoSites => Terms is { KMin: <= TwoSites.Count, Noise: null, Delivery.HasLeaders: true };
 
     /// <summary>Whether the server says that only some of its users can read the job.</summary>
     public bool IsRestricted => Brief.Readers.Count > 0;

@@ -80,7 +80,7 @@ internal sealed record DisclosureLogFile(
         var noised = ReadNumbers(reader);
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
         var spent = sections.HasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
-        var projects = sections.HasProjects ? JsonSerializer.Deserialize(reader.ReadString(), ProjectJson.Default.ProjectUseArray)! : [];
+        var projects = sections.HasProjects ? JsonSerializer.Deserialize(reader.ReadString(), QuestionLogJson.Default.ProjectUseArray)! : [];
         var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent) { Projects = projects };
         bool hasTrailer = reader.BaseStream.Position < reader.BaseStream.Length;
         return hasTrailer ? log.ReadTrailer(reader, salt) : LogMigration.WithoutTrailer(log);
@@ -106,7 +106,7 @@ internal sealed record DisclosureLogFile(
         WriteNumbers(writer, Noised);
         WriteAnswers(writer, Answers);
         WriteSpending(writer, Spent);
-        writer.Write(JsonSerializer.Serialize(Projects, ProjectJson.Default.ProjectUseArray));
+        writer.Write(JsonSerializer.Serialize(Projects, QuestionLogJson.Default.ProjectUseArray));
         WriteTrailer(writer);
         writer.Flush();
         var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);

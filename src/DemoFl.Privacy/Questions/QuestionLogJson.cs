@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
-/// <summary>The stored form of the questions and requests beside a disclosure log.</summary>
+/// <summary>The stored form of the questions and projects' counts of a disclosure log.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UseStringEnumConverter = true,
@@ -10,9 +10,8 @@ namespace DemoFl.Privacy;
     RespectRequiredConstructorParameters = true
 )]
 [JsonSerializable(typeof(AskedQuestion))]
-[JsonSerializable(typeof(Dictionary<string, int>))]
 [JsonSerializable(typeof(LoggedFit))]
 [JsonSerializable(typeof(LoggedQuestion))]
-[JsonSerializable(typeof(OwnerRequest))]
 [JsonSerializable(typeof(OwnValidation))]
+[JsonSerializable(typeof(ProjectUse[]))]
 internal sealed partial class QuestionLogJson : JsonSerializerContext;

@@ -1,11 +1,11 @@
-using DemoFl.Privacy;
-
 namespace DemoFl.Learning;
 
 /// <summary>The declaration of the job that proposes a project. The project's other jobs have those of their tasks.</summary>
 internal static class ProjectDeclaration
 {
-    public static readonly Declaration Proposal = new(ProjectTerms.Key, ProjectTerms.Key, Protection.ByName)
+    public const string Task = "project";
+
+    public static readonly Declaration Proposal = new(Task, Task, Protection.ByName)
     {
         Title = "The proposal of a project",
         Server = "which owners have approved the project, how they have narrowed it, and the limits that remain",

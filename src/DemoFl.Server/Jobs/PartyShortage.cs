@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 
@@ -154,9 +155,9 @@ internal sealed class PartyShortage
             return $"start more nodes, or stop the job and submit it with {fewer}parties set to {_present.Count}";
         }
 
-        bool knowsOnlyTwo = _present.Count == Privacy.TwoSites.Count && awaited is [];
+        bool knowsOnlyTwo = _present.Count == TwoSites.Count && awaited is [];
         return knowsOnlyTwo && _job.Rules.KMin > _present.Count
-            ? $"if there are only two sites, stop the job, and {Privacy.TwoSites.Remedy}"
+            ? $"if there are only two sites, stop the job, and {TwoSites.Remedy}"
             : null;
     }
 }

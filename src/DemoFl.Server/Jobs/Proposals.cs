@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Privacy;

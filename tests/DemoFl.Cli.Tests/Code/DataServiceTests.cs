@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;

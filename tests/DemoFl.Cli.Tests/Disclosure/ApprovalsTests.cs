@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 

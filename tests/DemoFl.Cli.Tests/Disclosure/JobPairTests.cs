@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using DemoFl.Cli.Tests.Code;
+using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Privacy;
 using Xunit.Abstractions;

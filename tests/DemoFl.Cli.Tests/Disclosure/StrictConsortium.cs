@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Code;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;

@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Projects;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Node.Owner;

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;

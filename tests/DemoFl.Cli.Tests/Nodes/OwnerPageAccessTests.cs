@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
@@ -203,7 +204,7 @@ public sealed class StandingNodeTests : FolderTests
                     federation.WriteTables("trial", -1);
                     break;
                 case NodeEvent.RoundEnded { Round.Value: 3 }:
-                    approvals.Decide(approvals.All.Single(), DemoFl.Privacy.RequestState.Denied, "Consent withdrawn.");
+                    approvals.Decide(approvals.All.Single(), RequestState.Denied, "Consent withdrawn.");
                     break;
                 case NodeEvent.Declined refusal:
                     declined ??= refusal;

@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Consent;
 using Xunit.Abstractions;
 
 namespace DemoFl.Cli.Tests.Processes;

@@ -1,6 +1,7 @@
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Code;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;

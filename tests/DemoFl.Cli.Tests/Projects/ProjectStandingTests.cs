@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Consent;
 using DemoFl.Hosting.Projects;
 using DemoFl.Node.Standby;
 using DemoFl.V1;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;

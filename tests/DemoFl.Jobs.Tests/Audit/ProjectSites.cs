@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Privacy;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -46,7 +47,7 @@ public sealed class FitSitesTests : FolderTests
 
         Assert.Throws<NoAnswerException>(() => Train(run: 3, sites: 4));
         var approvals = Sites.SourceOf(0).Approvals;
-        approvals.Decide(Assert.Single(approvals.All), Privacy.RequestState.Approved);
+        approvals.Decide(Assert.Single(approvals.All), RequestState.Approved);
         Train(run: 3, sites: 4);
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;

@@ -2,6 +2,7 @@ using System.Globalization;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;

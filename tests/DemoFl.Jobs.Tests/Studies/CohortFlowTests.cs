@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Truth;
 using DemoFl.Privacy;

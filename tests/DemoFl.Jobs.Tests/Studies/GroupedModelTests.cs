@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 
@@ -82,7 +83,7 @@ public sealed class GroupedModelTests : InMemoryFolderTests
             foreach (var requests in Sites.Rows.Select((_, site) => Sites.SourceOf(site).Approvals))
             {
                 await Record.ExceptionAsync(() => Sites.AskAsync(question));
-                requests.All.ToList().ForEach(request => requests.Decide(request, Privacy.RequestState.Approved));
+                requests.All.ToList().ForEach(request => requests.Decide(request, RequestState.Approved));
             }
         }
 

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using DemoFl.Privacy;

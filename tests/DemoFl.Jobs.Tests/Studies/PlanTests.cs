@@ -1,6 +1,7 @@
 using System.Text;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
 using DemoFl.Reporting;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Plans;
+using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Privacy;

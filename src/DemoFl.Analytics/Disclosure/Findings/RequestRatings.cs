@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

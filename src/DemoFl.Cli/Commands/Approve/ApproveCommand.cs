@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using DemoFl.Cli.Configuration;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;

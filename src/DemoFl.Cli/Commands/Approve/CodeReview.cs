@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Privacy;
 using DemoFl.Storage;

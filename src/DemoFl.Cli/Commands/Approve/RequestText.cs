@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;

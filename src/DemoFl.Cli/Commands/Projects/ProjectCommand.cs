@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Job;
+using DemoFl.Consent;
 using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;
 using DemoFl.Privacy;

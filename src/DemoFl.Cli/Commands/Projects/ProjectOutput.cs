@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Projects;
 using DemoFl.Privacy;

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;

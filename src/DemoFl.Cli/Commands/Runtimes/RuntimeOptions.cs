@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Privacy;

@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Relay;
 using DemoFl.Tables;
@@ -63,7 +64,7 @@ internal static class KeptFields
             return job with { Description = job.Description with { Objection = $"The job cannot run: {objection}." } };
         }
 
-        if (announced is null or { Work: Privacy.ProjectWork.Functions } || In(announced) is not [_, ..] used)
+        if (announced is null or { Work: ProjectWork.Functions } || In(announced) is not [_, ..] used)
         {
             return job;
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Privacy;
 using DemoFl.Reporting;

@@ -1,5 +1,6 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Node.Owner;

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
@@ -85,7 +86,7 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
         var requests = data.InEachRuntime().Select(each => CodeRequest.Of(code, new(), each.Code)).ToArray();
         store.Keep(code);
         store.Approvals.Submit(requests[0]);
-        store.Approvals.Decide(store.Approvals.Find(requests[0])!, Privacy.RequestState.Approved);
+        store.Approvals.Decide(store.Approvals.Find(requests[0])!, RequestState.Approved);
 
         store.Approvals.Submit(requests[2]);
 

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Plans;
+using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Functions;
 using DemoFl.Hosting.Projects;

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>Stores each request with its state as <c>ID.json</c>. Safe across processes.</summary>
 internal sealed class RequestFiles(string folder) : IRequestFiles
@@ -72,7 +73,7 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), QuestionLogJson.Default.OwnerRequest) ?? throw new JsonException();
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), ProjectJson.Default.OwnerRequest) ?? throw new JsonException();
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -89,7 +90,7 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
         Directory.CreateDirectory(folder);
         DurableFile.Write(
             PathOf(request.Id),
-            stream => JsonSerializer.Serialize(stream, request, QuestionLogJson.Default.OwnerRequest),
+            stream => JsonSerializer.Serialize(stream, request, ProjectJson.Default.OwnerRequest),
             UnixFileMode.UserRead | UnixFileMode.UserWrite
         );
     }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>An owner's reason for a denial. The owner types it, and the node never adds anything from its rows.</summary>
 internal static class DenialNote

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using DemoFl.Storage;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Stores one node's requests for jobs. The node writes <c>ID.json</c>; the owner's command adds an empty <c>ID.approved</c> or

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>A job as its owner sees it before approving.</summary>
 /// <param name="Id">The first 128 bits of the announcement's digest, in hex. It also covers a data service's account.</param>

@@ -1,4 +1,6 @@
-namespace DemoFl.Privacy;
+using DemoFl.Privacy;
+
+namespace DemoFl.Consent;
 
 /// <summary>The consent to sums over two sites, in which each can subtract its own part and so learns the other's.</summary>
 internal static class TwoSites

@@ -1,7 +1,7 @@
 using System.Text;
 using DemoFl.Storage;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>, and its rating as <c>ID.json</c>.

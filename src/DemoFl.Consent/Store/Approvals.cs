@@ -1,7 +1,7 @@
 using System.Text;
 using DemoFl.Storage;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// The requests and their owner's decisions in one place: a dataset, a node's jobs, or a state folder's rosters. It is the only access to

@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 internal enum RequestState
 {
@@ -93,7 +94,7 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
         get
         {
             var undecided = this with { State = default, Time = default, Narrowed = null };
-            return IdOf(JsonSerializer.Serialize(undecided, QuestionLogJson.Default.OwnerRequest));
+            return IdOf(JsonSerializer.Serialize(undecided, ProjectJson.Default.OwnerRequest));
         }
     }
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Numbers the requests of a state folder. A number names one version of one request in one place, and is never given to another, so an
@@ -47,7 +48,7 @@ internal sealed class RequestNumbers(string state)
             }
 
             numbers = numbers.Where(entry => entry.Value > last - Capacity).ToDictionary();
-            DurableFile.Write(_path, file => JsonSerializer.Serialize(file, numbers, QuestionLogJson.Default.DictionaryStringInt32));
+            DurableFile.Write(_path, file => JsonSerializer.Serialize(file, numbers, ProjectJson.Default.DictionaryStringInt32));
             return numbers;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
@@ -58,7 +59,7 @@ internal sealed class RequestNumbers(string state)
 
     private Dictionary<string, int> Read() =>
         File.Exists(_path)
-            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), QuestionLogJson.Default.DictionaryStringInt32)
+            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), ProjectJson.Default.DictionaryStringInt32)
                 ?? throw new JsonException()
             : [];
 }

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace DemoFl.Privacy;
+namespace DemoFl.Consent;
 
 /// <summary>A project as its analyst proposes it. Each of its jobs announces these terms, and an approval covers exactly them.</summary>
 /// <param name="Name">The name by which jobs refer to it.</param>
@@ -26,7 +26,7 @@ internal sealed record ProjectTerms(
 )
 {
     /// <summary>The job key that names a project, and the task of the job that proposes one.</summary>
-    public const string Key = "project";
+    public const string Key = Learning.ProjectDeclaration.Task;
 
     /// <summary>The longest <see cref="Text"/>, so that it fits into an announcement beside a plan.</summary>
     public const int MaxLength = 1 << 20;
@@ -76,5 +76,6 @@ internal sealed record ProjectTerms(
 )]
 [JsonSerializable(typeof(ProjectScope))]
 [JsonSerializable(typeof(ProjectTerms))]
-[JsonSerializable(typeof(ProjectUse[]))]
+[JsonSerializable(typeof(Dictionary<string, int>))]
+[JsonSerializable(typeof(OwnerRequest))]
 internal sealed partial class ProjectJson : JsonSerializerContext;
