@@ -1,4 +1,5 @@
 using System.Net;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node;

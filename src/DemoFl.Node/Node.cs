@@ -1,5 +1,5 @@
+using DemoFl.Consent;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Telemetry;
 using DemoFl.Storage;

@@ -60,7 +60,7 @@ internal sealed class NodeLoop : IDisposable
         _logger = logger;
         _inbox = new NodeInbox(clock, receivesVectors: session.Job.Delivery.ToLeaders);
         (_peers, _clock) = (new PeerVerdicts(options.Trust), clock);
-        var gate = DisclosureGate.Of(options);
+        var gate = NodeGate.Of(options);
         var self = new NodeId(new Hash256(options.Key.Id.Span));
         var (times, spares) = (new RoundTimes(options.Name, self, clock), options.Spares ?? new SpareVectors());
         _watch = new TrainingWatch(earlier.Watch);
@@ -117,7 +117,7 @@ internal sealed class NodeLoop : IDisposable
         var beats = _session.HeartbeatCall?.RunAsync(_inbox.Post, ended.Token) ?? Task.CompletedTask;
         try
         {
-            DisclosureGate.Of(_options).Enter(_session.Job);
+            NodeGate.Of(_options).Enter(_session.Job.Facts());
             await _outage.NoteAsync(Recollection.Outage, ended.Token);
             while (_outcome is null && !_suspended)
             {

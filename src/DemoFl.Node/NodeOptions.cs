@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;

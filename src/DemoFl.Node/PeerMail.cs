@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;

@@ -1,7 +1,7 @@
+using DemoFl.Consent;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Ledger;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -109,7 +109,7 @@ public sealed class LedgerResultTests : FolderTests
             Classes = 2,
             Schedule = new EpsilonSchedule(0.3, 5, decays),
         };
-        var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], new PrivacyBudget(total, 1e-9)));
+        var gate = new AnswerGate(null, null, new SpendingRule(Folder["t.book"], new PrivacyBudget(total, 1e-9)));
         void Charge(int remaining) => new LedgerBudget(gate, terms, 5, Folder["charged"]).Charge(remaining);
         Array.ForEach([5, 4, 3, 2, 1], Charge);
 

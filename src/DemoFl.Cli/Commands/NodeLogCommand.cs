@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 
 namespace DemoFl.Cli.Commands;
 

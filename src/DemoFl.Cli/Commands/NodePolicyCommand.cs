@@ -4,7 +4,6 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

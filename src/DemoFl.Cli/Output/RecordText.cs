@@ -1,5 +1,5 @@
 using System.Globalization;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 
 namespace DemoFl.Cli.Output;
 

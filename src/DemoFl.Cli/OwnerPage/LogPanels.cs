@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Node.Owner;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.OwnerPage;

@@ -2,7 +2,6 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

@@ -1,6 +1,6 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.OwnerPage;
 

@@ -1,8 +1,8 @@
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

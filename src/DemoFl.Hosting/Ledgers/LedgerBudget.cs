@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Ledger;
-using DemoFl.Node.Owner;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Ledgers;
@@ -14,7 +14,7 @@ namespace DemoFl.Hosting.Ledgers;
 /// <param name="terms">The ledger's terms.</param>
 /// <param name="blocks">The target height.</param>
 /// <param name="receipt">The file that records an advance charge and the last block that used it.</param>
-internal sealed class LedgerBudget(DisclosureGate gate, LedgerTerms terms, long blocks, string receipt)
+internal sealed class LedgerBudget(AnswerGate gate, LedgerTerms terms, long blocks, string receipt)
 {
     /// <summary>Charges the next gradient, or throws if it must not be computed.</summary>
     /// <param name="remaining">The remaining blocks, including the gradient's.</param>

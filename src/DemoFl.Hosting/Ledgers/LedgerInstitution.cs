@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
@@ -9,7 +10,6 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Ledger;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -34,7 +34,7 @@ internal sealed record LedgerInstitution
     public required TrainTest Data { get; init; }
 
     /// <summary>Enforces the owner's policy and budgets, and writes the owner's record; null for a computing node.</summary>
-    public required DisclosureGate? Gate { get; init; }
+    public required AnswerGate? Gate { get; init; }
 
     public required (IPAddress Address, int Port, int? HttpPort) Place { get; init; }
 

@@ -2,7 +2,6 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Nodes;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -163,7 +164,7 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public DataSource? SourceFor(DataOwner owner, string name = Unnamed) => SourceFor(owner, owner.Policy, name);
 
     /// <summary>A dataset under a given policy; null if a trainer holds it.</summary>
-    public DataSource? SourceFor(DataOwner owner, Node.Owner.OwnerPolicy? policy, string name)
+    public DataSource? SourceFor(DataOwner owner, OwnerPolicy? policy, string name)
     {
         string spec = Specs[name];
         if (IsTrainer(spec) || CodePathOf(spec) is not null)

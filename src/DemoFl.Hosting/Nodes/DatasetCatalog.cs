@@ -1,7 +1,7 @@
+using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
 using DemoFl.Tables;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Nodes;

@@ -3,7 +3,6 @@ using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 

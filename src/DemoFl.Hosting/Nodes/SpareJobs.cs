@@ -1,6 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 

@@ -1,6 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 
 namespace DemoFl.Hosting.Policies;
@@ -16,6 +16,7 @@ internal static class JobFileFacts
         {
             return new JobFacts
             {
+                Declaration = declared,
                 Model = job.Model,
                 Layout = job.Layout,
                 Trains = true,

@@ -1,5 +1,5 @@
+using DemoFl.Consent;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Hosting.Policies;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
+using DemoFl.Consent;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Hosting.Policies;
 

@@ -2,7 +2,6 @@ using DemoFl.Analytics.BySite;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

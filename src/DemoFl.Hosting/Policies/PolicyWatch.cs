@@ -1,6 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Hosting.Policies;
 

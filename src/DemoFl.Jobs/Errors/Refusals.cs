@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Reporting;
 using DemoFl.Tables;
@@ -12,7 +13,8 @@ internal static class Refusals
     /// but must not end a service or a node that stays.
     /// </summary>
     public static bool IsExpected(Exception e) =>
-        e is IOException or InvalidDataException or UnauthorizedAccessException or ArgumentException or FormatException;
+        e is IOException or InvalidDataException or UnauthorizedAccessException or ArgumentException or FormatException
+            or LedgerRefusalException;
 
     /// <summary>What the command ends with for it.</summary>
     public static int CodeOf(Exception e)
@@ -20,6 +22,11 @@ internal static class Refusals
         if (InternalError.Is(e))
         {
             return ExitCode.Failed;
+        }
+
+        if (e is LedgerRefusalException)
+        {
+            return ExitCode.Refused;
         }
 
         return MachineFailure.Passes(e) ? ExitCode.NotNow : ExitCode.Usage;

@@ -13,8 +13,6 @@ internal static class Models
     /// <summary>The most units of a hidden layer.</summary>
     public const int MaxUnits = 65_536;
 
-    private const string StandardizedPrefix = "standardized:";
-    private const string PreparedPrefix = "prepared:";
     private const int ConvolutionChannels1 = 32;
     private const int ConvolutionChannels2 = 64;
     private const int ConvolutionUnits = 512;
@@ -40,7 +38,7 @@ internal static class Models
         objective.Validate();
 
         var (standardized, prepared) = (IsStandardized(spec), IsPrepared(spec));
-        var plain = standardized ? spec[StandardizedPrefix.Length..] : prepared ? spec[PreparedPrefix.Length..] : spec;
+        var plain = ModelPrefixes.Remove(spec);
         var (kind, arguments) = plain.Split(':', 2) is [var head, var tail] ? (head, tail) : (plain, "");
         var layers = (kind, arguments) switch
         {
@@ -57,19 +55,19 @@ internal static class Models
     /// The same model behind a first layer of fixed tensors, <c>scaling.mean</c>, <c>scaling.magnitude</c> and <c>scaling.variance</c>, that brings every
     /// column to mean 0 and deviation 1 once <see cref="ColumnStatistics"/> have been put there; until then it gives zeros.
     /// </summary>
-    public static string Standardized(string spec) => StandardizedPrefix + spec;
+    public static string Standardized(string spec) => ModelPrefixes.Standardized + spec;
 
     /// <summary>Whether this is the specification of a standardized model.</summary>
-    public static bool IsStandardized(string spec) => spec.StartsWith(StandardizedPrefix, StringComparison.Ordinal);
+    public static bool IsStandardized(string spec) => spec.StartsWith(ModelPrefixes.Standardized, StringComparison.Ordinal);
 
     /// <summary>
     /// The same model behind a first layer of fixed tensors, <c>preparation.center</c>, <c>preparation.scale</c>, <c>preparation.fill</c> and <c>preparation.target</c>, that prepares the
     /// rows of a table as its federation has agreed.
     /// </summary>
-    public static string Prepared(string spec) => PreparedPrefix + spec;
+    public static string Prepared(string spec) => ModelPrefixes.Prepared + spec;
 
     /// <summary>Whether this is the specification of such a model.</summary>
-    public static bool IsPrepared(string spec) => spec.StartsWith(PreparedPrefix, StringComparison.Ordinal);
+    public static bool IsPrepared(string spec) => spec.StartsWith(ModelPrefixes.Prepared, StringComparison.Ordinal);
 
     private static int ParseUnits(string spec, string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var units) && units is >= 1 and <= MaxUnits

@@ -1,5 +1,5 @@
 using System.Threading.Channels;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -74,7 +74,7 @@ internal sealed class HeartbeatCall(
         AsyncDuplexStreamingCall<BeatAnswered, Beat> call, Action<ServerMessage.Beat> take, CancellationToken cancellation)
     {
         using var broken = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await using var answers = new KeptStream<BeatAnswered>(keepAlives, call.RequestStream, answer => record?.Count(answer), broken.Token);
+        await using var answers = new KeptStream<BeatAnswered>(keepAlives, call.RequestStream, answer => record?.Count(answer.CalculateSize()), broken.Token);
         var answering = AnswerAsync(answers, broken.Token);
         try
         {
@@ -99,7 +99,7 @@ internal sealed class HeartbeatCall(
         {
             await foreach (var answer in _answers.Reader.ReadAllAsync(cancellation))
             {
-                record?.Count(answer);
+                record?.Count(answer.CalculateSize());
                 await stream.WriteInTimeAsync(answer, cancellation);
             }
         }

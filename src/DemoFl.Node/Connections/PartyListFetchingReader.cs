@@ -36,7 +36,7 @@ internal sealed class PartyListFetchingReader(IAsyncStreamReader<ServerFrame> fr
     private async Task<ByteString> FetchAsync(ulong round, CancellationToken cancellation)
     {
         var request = new PartiesRequest { Round = round };
-        session.Record?.Count(request);
+        session.Record?.Count(request.CalculateSize());
         using var call = session.Vectors.FetchParties(request, session.Call(cancellation));
         var ids = await call.ResponseStream.MoveNextInTimeAsync(cancellation)
             ? call.ResponseStream.Current.Come

@@ -1,5 +1,5 @@
+using DemoFl.Consent;
 using DemoFl.Identity;
-using DemoFl.Node.Owner;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;

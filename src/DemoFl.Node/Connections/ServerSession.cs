@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -30,7 +31,7 @@ internal sealed class ServerSession : IDisposable
         var record = options.Record;
         Options = options;
         (_control, _courier, HeartbeatCall, _headers, Run, Job, ServerKey, Record) = (control, courier, pulse, headers, run, job, serverKey, record);
-        _words = new KeptStream<NodeFrame>(keepAlives, control.RequestStream, frame => record?.Count(frame), CancellationToken.None);
+        _words = new KeptStream<NodeFrame>(keepAlives, control.RequestStream, frame => record?.Count(frame.CalculateSize()), CancellationToken.None);
         Vectors = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Bulk));
         Frames = new PartyListFetchingReader(control.ResponseStream, this, parties);
         if (options.Jobs is { Owner.KeepsModels: true, Offer: { } offer })
@@ -102,10 +103,11 @@ internal sealed class ServerSession : IDisposable
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job")) with { Run = run };
             var keyHash = Hash256.Of(server.PublicKey.Span);
             var offer = JobOffer.Of(run, job, accepted);
-            options.Record?.Note(RecordNote.Joined(offer, server.Name, keyHash));
+            var brief = offer.Brief;
+            options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash, brief.Number, brief.Name, brief.Author, job.Filter));
             options = options.Jobs?.Equip(options, offer) ?? options;
             string serverName = RosterExchange.NameOf(server, options.Trust, options.Owner?.Policy);
-            if (DisclosureGate.Of(options).AtJoin(serverName, keyHash, run, job) is { } refusal)
+            if (NodeGate.AtJoin(options, serverName, keyHash, run, job) is { } refusal)
             {
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
@@ -154,7 +156,7 @@ internal sealed class ServerSession : IDisposable
 
             var headers = new Metadata { { TokenHeader, accepted.Session.ToStringUtf8() } };
             var call = new CallOptions(headers, cancellationToken: cancellation);
-            var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope), either.Token);
+            var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope.CalculateSize()), either.Token);
             var pulse = options.Leads ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
             return new ServerSession(
@@ -220,7 +222,7 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Sends a short envelope to another node.</summary>
     public Task ForwardAsync(Envelope envelope)
     {
-        Record?.Count(envelope);
+        Record?.Count(envelope.CalculateSize());
         return _courier.SendAsync(envelope);
     }
 
@@ -238,13 +240,13 @@ internal sealed class ServerSession : IDisposable
 
     public Task SendAsync(NodeFrame frame)
     {
-        Record?.Count(frame);
+        Record?.Count(frame.CalculateSize());
         return _words.SayInTimeAsync(frame, CancellationToken.None);
     }
 
     private Envelope Counted(Envelope envelope)
     {
-        Record?.Count(envelope);
+        Record?.Count(envelope.CalculateSize());
         return envelope;
     }
 
@@ -256,7 +258,7 @@ internal sealed class ServerSession : IDisposable
         {
             var join = new NodeFrame { Join = JoinRequests.Of(options, looks) };
             join.Join.RosterVersion = roster.Version;
-            options.Record?.Count(join);
+            options.Record?.Count(join.CalculateSize());
             await control.RequestStream.SayInTimeAsync(join, cancellation);
             var challenge = await ExpectAsync(control, f => f.Challenge, cancellation);
             answered();
@@ -270,7 +272,7 @@ internal sealed class ServerSession : IDisposable
             proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
             proof.Proof.KeptJobs = options.Jobs?.KeptJobsOf(run) ?? 0;
             proof.Proof.Roster = roster.NewerThan(challenge.RosterVersion);
-            options.Record?.Count(proof);
+            options.Record?.Count(proof.CalculateSize());
             await control.RequestStream.SayInTimeAsync(proof, cancellation);
             var first = await ExpectAsync(control, f => f.HasRoster || f.Accepted is not null ? f : null, cancellation);
             if (first.HasRoster)

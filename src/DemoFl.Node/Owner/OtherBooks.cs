@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

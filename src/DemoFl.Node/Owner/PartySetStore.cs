@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Consent;
 using DemoFl.Storage;
 
 namespace DemoFl.Node.Owner;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 

@@ -1,5 +1,5 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 using DemoFl.Wire;

@@ -1,5 +1,5 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Telemetry;
 using DemoFl.Sharing;
 using DemoFl.V1;
@@ -9,7 +9,7 @@ using Grpc.Core;
 namespace DemoFl.Node.Rounds;
 
 /// <summary>A leader's own transfers in a round with locked sums. None holds a whole vector. Called from the node's loop.</summary>
-internal sealed class LockedSums(VectorStreams streams, DisclosureGate gate, BackgroundWork background, RoundTimes times)
+internal sealed class LockedSums(VectorStreams streams, AnswerGate gate, BackgroundWork background, RoundTimes times)
 {
     /// <summary>Uploads a locked sum while the parties train.</summary>
     public void Upload(OpenRound round, LockedSum locked)

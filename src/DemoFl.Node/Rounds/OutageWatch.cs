@@ -34,7 +34,7 @@ internal sealed class OutageWatch(NodeOptions options, ServerSession session, Ti
             return trainer.Process?.ServiceProbe ?? (async ended => await trainer.UnreadyAsync(ended) is null);
         }
 
-        return cause == DeclineCause.Unrecorded ? _ => Task.FromResult(DisclosureGate.Of(options).CanRecord()) : null;
+        return cause == DeclineCause.Unrecorded ? _ => Task.FromResult(NodeGate.Of(options).CanRecord()) : null;
     }
 
     private async Task<Decline?> WatchAsync(Decline outage, Func<CancellationToken, Task<bool>> hasEnded, CancellationToken ended)

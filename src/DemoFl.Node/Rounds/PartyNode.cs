@@ -1,6 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Learning;
-using DemoFl.Node.Owner;
 using DemoFl.Storage;
 
 namespace DemoFl.Node.Rounds;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
@@ -26,7 +27,7 @@ internal sealed class RoundTasks(
     private const int JointLeaders = 3;
     private const int JointKeyBytes = 16;
 
-    private readonly DisclosureGate _gate = DisclosureGate.Of(options);
+    private readonly AnswerGate _gate = NodeGate.Of(options);
     private readonly VectorStreams _streams = new(session, spares);
     private readonly VectorHandover _handover = new(options.Name, session, channels, background, times, logger);
     private readonly RoundDiagnostics _diagnostics = new(logger);

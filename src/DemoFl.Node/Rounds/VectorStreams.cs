@@ -23,7 +23,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
     public ModelCalls Downloads { get; } = new(request =>
     {
-        session.Record?.Count(request);
+        session.Record?.Count(request.CalculateSize());
         return session.Vectors.FetchModel(request, session.Call(CancellationToken.None));
     });
 
@@ -71,7 +71,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     public async Task<Blob> FetchFileAsync(Round round, Hash256 hash, long bytes, CancellationToken cancellation)
     {
         var request = new ModelRequest { Round = round.Value, File = Field.Of(hash) };
-        session.Record?.Count(request);
+        session.Record?.Count(request.CalculateSize());
         using var call = session.Vectors.FetchModel(request, session.Call(cancellation));
         var writer = new BlobWriter(Math.Clamp(bytes, 0, Blob.MaxLength));
         while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
@@ -132,7 +132,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
             catch (RpcException e) when (CallFailure.MayPass(e) && attempt < MaxTries)
             {
                 await Task.Delay(Backoff.Delay(attempt), cancellation);
-                session.Record?.Count(header.Key);
+                session.Record?.Count(header.Key.CalculateSize());
                 var progress = await session.Vectors.VectorStateAsync(header.Key, session.Call(cancellation));
                 offset = checked((long)progress.ReceivedBytes);
             }
@@ -184,7 +184,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
     private Task WriteAsync(IClientStreamWriter<VectorFrame> stream, VectorFrame frame, CancellationToken cancellation)
     {
-        session.Record?.Count(frame);
+        session.Record?.Count(frame.CalculateSize());
         return stream.WriteInTimeAsync(frame, cancellation);
     }
 

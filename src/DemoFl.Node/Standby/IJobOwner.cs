@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
@@ -92,6 +93,6 @@ internal sealed record JobData(
     /// <summary>Checks and counts an answer in the job's project, and returns the log of the counts; null outside a project.</summary>
     public Func<JobOffer, RoundOrder, PartyAnswer, OwnerBook?> ChargeProject { get; init; } = (_, _, _) => null;
 
-    /// <summary>Called before each vector leaves, once its sites are recorded. May throw a <see cref="Owner.RecordException"/>.</summary>
+    /// <summary>Called before each vector leaves, once its sites are recorded. May throw a <see cref="RecordException"/>.</summary>
     public Action? BeforeVector { get; init; }
 }

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
@@ -214,7 +215,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
         // An owner is never asked to approve a plan that the policy refuses.
         bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration is { Protection: Protection.Approved } or { NeedsApproval: true };
-        if (refusesNow && node.HasData && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
+        if (refusesNow && node.HasData && NodeGate.Of(node).AsParty(Offer.Terms.Facts()) is { } refusal)
         {
             throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);
         }

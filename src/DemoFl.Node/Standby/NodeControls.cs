@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Consent;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.V1;
@@ -286,7 +287,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         }
     }
 
-    private void Count(NodeFrame frame) => options.Record?.Count(frame);
+    private void Count(NodeFrame frame) => options.Record?.Count(frame.CalculateSize());
 
     /// <summary>A notice, with the number of its connection and the run to join, if any.</summary>
     internal sealed record Standing(int Connection, RunId? Run, RunNotice Notice)

@@ -10,7 +10,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

@@ -1,9 +1,9 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using HoldKind = DemoFl.V1.HoldKind;

@@ -1,7 +1,7 @@
+using DemoFl.Consent;
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing.Replicated;
@@ -127,7 +127,7 @@ public sealed class PolicyMatrixTests : FolderTests
         {
             var terms = new SubjectTerms(declared.Subject, default, 1) { Noise = declared.Protection == Protection.Dp ? Noise : null };
             var order = new SubjectOrder(default, new Round(1), terms, Layout.Masked, [], 3, default, default);
-            bool Refuses(string policy) => new DisclosureGate(new OwnerRules(Read(policy)), null, null).AsParty(order, null) is not null;
+            bool Refuses(string policy) => new AnswerGate(new OwnerRules(Read(policy)), null, null).AsParty(order, null) is not null;
 
             Assert.Equal(terms.Noise is null, Refuses("max-epsilon: 10"));
             Assert.Equal(terms.Noise is null, Refuses("level: dp"));

@@ -7,7 +7,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;

@@ -6,7 +6,10 @@ namespace DemoFl.Cli.Tests.Errors;
 internal static partial class MessageSources
 {
     private static readonly string[] Projects =
-        ["DemoFl.Cli", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Jobs", "DemoFl.Tables", "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node"];
+    [
+        "DemoFl.Cli", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Jobs", "DemoFl.Tables",
+        "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node", "DemoFl.Consent",
+    ];
 
     /// <summary>Each message with where it stands, its placeholders replaced by NUL.</summary>
     public static IEnumerable<(string Place, string Message)> All() =>
@@ -56,6 +59,6 @@ internal static partial class MessageSources
         return at;
     }
 
-    [GeneratedRegex(@"\b(new (CliException|SettingsException|SettingError|IdentityFileException|InvalidDataException|FileNotFoundException|FormatException|NodeRefusedException|RecordException)|AddWrong|AddError|_problems\.Add|errors\.Add|Malformed|Unknown)\(", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"\b(new (CliException|SettingsException|SettingError|IdentityFileException|InvalidDataException|FileNotFoundException|FormatException|NodeRefusedException|LedgerRefusalException|RecordException)|AddWrong|AddError|_problems\.Add|errors\.Add|Malformed|Unknown)\(", RegexOptions.ExplicitCapture)]
     private static partial Regex Refusal();
 }

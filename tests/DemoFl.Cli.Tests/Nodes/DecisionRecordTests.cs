@@ -2,7 +2,6 @@ using DemoFl.Cli.Tests.Projects;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 

@@ -1,5 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
@@ -139,7 +140,16 @@ public sealed class FilterGuardTests : FolderTests
         var terms = TermsOf(JobOf("age < 50"));
         var all = Datasets.Load(Table, JobOf("none").Table!, DatasetLimits.None);
         await ExpectAsync(TableTrainer.CannotFilter, () => new TableTrainer("p", _ => all, Turns).ReadAsync(terms));
-        Assert.Equal(TableTrainer.CannotFilter, new DisclosureGate(null, null, null).AtJoin("server", default, default, terms)?.Told);
+        using var key = IdentityKey.Create();
+        var node = new NodeOptions
+        {
+            Server = new Uri("http://127.0.0.1"),
+            Name = "p",
+            Key = key,
+            Trust = new FirstUseTrust(),
+            Trainer = new EmbeddedTrainer("p", new Dataset(terms.Input, 2, new float[terms.Input.Length], [0]), Turns),
+        };
+        Assert.Equal(TableTrainer.CannotFilter, NodeGate.AtJoin(node, "server", default, default, terms)?.Told);
     }
 
     [Theory]

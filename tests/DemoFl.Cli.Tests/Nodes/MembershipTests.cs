@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
-using DemoFl.Node.Owner;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Tests.Nodes;

@@ -1,9 +1,9 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Code;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Telemetry;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;

@@ -6,7 +6,6 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Time.Testing;

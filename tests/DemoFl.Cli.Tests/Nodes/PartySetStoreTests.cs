@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Consent;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 

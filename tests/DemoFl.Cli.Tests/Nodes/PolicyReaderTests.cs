@@ -1,6 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
-using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Nodes;

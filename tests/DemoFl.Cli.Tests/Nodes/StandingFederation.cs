@@ -1,11 +1,11 @@
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Hosting;

@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 using Microsoft.Extensions.Logging;
 using HoldKind = DemoFl.V1.HoldKind;

@@ -1,7 +1,7 @@
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Institution;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.Tests.Processes;
 

@@ -10,7 +10,6 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;

@@ -2,7 +2,6 @@ using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.V1;
 

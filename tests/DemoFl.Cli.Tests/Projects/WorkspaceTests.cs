@@ -6,7 +6,6 @@ using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

@@ -1,4 +1,4 @@
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.Node.Tests.Owner;
 using DemoFl.V1;
 using DemoFl.Wire;

@@ -1,4 +1,4 @@
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.Node.Tests.Trainers;
 using DemoFl.Node.Trainers;
 
@@ -42,7 +42,7 @@ public sealed class OutageWatchTests : FolderTests
         federation.JoinAll(2);
         federation.Join("full", StubTrainer.Steady(), options => options with { Owner = rules });
         await WaitsAsync(federation, DropReasons.Unrecorded);
-        Assert.False(new DisclosureGate(rules, record: null, spending: null).CanRecord());
+        Assert.False(new AnswerGate(rules, record: null, spending: null).CanRecord());
 
         block.Delete();
         await federation.CompleteAsync();

@@ -46,7 +46,7 @@ public sealed class ProtectedTreesTests : FolderTests
         var order = new SubjectOrder(default, default, terms, Layout.Rotating, [parties[0].Id, outsiders[0].Id], 2, default, default);
         Assert.Contains(
             "not a party",
-            DisclosureGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason,
+            NodeGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason,
             StringComparison.Ordinal
         );
     }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 
 namespace DemoFl.Node.Tests.Federations;
 

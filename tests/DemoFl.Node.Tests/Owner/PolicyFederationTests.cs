@@ -1,4 +1,4 @@
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 
 namespace DemoFl.Node.Tests.Owner;
 

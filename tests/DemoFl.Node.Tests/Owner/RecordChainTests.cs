@@ -1,5 +1,5 @@
 using System.Text;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 
 namespace DemoFl.Node.Tests.Owner;
 

@@ -1,4 +1,4 @@
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Node.Tests.Owner;

@@ -1,4 +1,4 @@
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using DemoFl.Node.Rounds;
 using DemoFl.Wire;
 using Grpc.Core;

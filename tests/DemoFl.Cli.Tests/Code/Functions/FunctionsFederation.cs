@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -7,7 +8,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;

@@ -1,10 +1,10 @@
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
-using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Storage;

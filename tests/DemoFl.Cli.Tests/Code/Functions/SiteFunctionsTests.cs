@@ -3,7 +3,6 @@ using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.JobCode;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 

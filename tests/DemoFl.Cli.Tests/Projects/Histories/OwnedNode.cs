@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -121,8 +122,8 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         {
             var options = _open.Equip(_idle, job.Offer);
             var terms = job.Offer.Terms;
-            var gate = DisclosureGate.Of(options);
-            if ((gate.AtJoin("server", default, job.Offer.Run, terms) ?? gate.AsParty(terms)) is { } refusal)
+            var atJoin = NodeGate.AtJoin(options, "server", default, job.Offer.Run, terms);
+            if ((atJoin ?? NodeGate.Of(options).AsParty(terms.Facts())) is { } refusal)
             {
                 throw new NodeRefusedException(refusal.Reason);
             }
@@ -161,7 +162,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
                     _read.TryAdd(reader, table);
                 }
 
-                var own = new OwnAnswer(order, answer, new SpareVectors(), DisclosureGate.Of(_joined!).Charge(order, answer));
+                var own = new OwnAnswer(order, answer, new SpareVectors(), NodeGate.Of(_joined!).Charge(order, answer));
                 if (own.Book is { } head && leader.Exchange(head) is { } seen && own.RefusalAfter(seen) is { } stale)
                 {
                     throw new NoAnswerException(stale);
@@ -221,7 +222,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
     private async Task<(object Reader, PartyAnswer Answer)> ComputeAsync(ServedJob job, RoundOrder order, Content content)
     {
         var options = _joined!;
-        var gate = DisclosureGate.Of(options);
+        var gate = NodeGate.Of(options);
         if ((AnnouncedJob.Objection(job.Offer.Terms, order) ?? gate.Objection(order) ?? gate.AsParty(order, null)?.Reason) is { } objection)
         {
             throw new NoAnswerException(objection);

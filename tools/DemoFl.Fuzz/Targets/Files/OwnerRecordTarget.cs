@@ -1,6 +1,6 @@
 using System.Text;
 using DemoFl.Cli.Output;
-using DemoFl.Node.Owner;
+using DemoFl.Consent;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Fuzz;

@@ -1,7 +1,7 @@
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
-using DemoFl.Node.Owner;
 
 namespace DemoFl.Fuzz;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using DemoFl.Storage;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Counts the rounds for which a vector of this node's left it, over all runs and processes, in all and by day (UTC). Kept in a file of the

@@ -1,6 +1,6 @@
 using DemoFl.Storage;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// The folder of one node name in which its owner's record and count of rounds lie, held by one process at a time. Files in it are for the

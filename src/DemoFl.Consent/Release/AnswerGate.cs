@@ -1,8 +1,9 @@
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// The one check that a party's answers and a leader's sums pass before they leave a node. It compares each round's
@@ -12,67 +13,41 @@ namespace DemoFl.Node.Owner;
 /// <param name="rules">The owner's policy and count of rounds; null without a policy file.</param>
 /// <param name="record">The owner's record, or null.</param>
 /// <param name="spending">The dataset's privacy budget; null if it is not tracked.</param>
-internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? record, SpendingRule? spending)
+internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record, SpendingRule? spending)
 {
     private static readonly OwnerRules NoRules = new(new OwnerPolicy());
-    private static readonly PartyRefusal CannotFilter = new(TableTrainer.CannotFilter, TableTrainer.CannotFilter);
 
     private readonly OwnerRules _rules = rules ?? NoRules;
 
-    private NodeId Self { get; init; }
+    public NodeId Self { get; init; }
 
-    private string? Dataset { get; init; }
+    public string? Dataset { get; init; }
 
-    private Action? BeforeAnswer { get; init; }
+    public Action? BeforeAnswer { get; init; }
 
-    private Action? BeforeVector { get; init; }
+    public Action? BeforeVector { get; init; }
 
-    private Func<RoundOrder, string?>? ObjectionToParties { get; init; }
+    public Func<RoundOrder, string?>? ObjectionToParties { get; init; }
 
-    private Func<RoundOrder, PartyAnswer, OwnerBook?>? ChargeProject { get; init; }
+    public Func<RoundOrder, PartyAnswer, OwnerBook?>? ChargeProject { get; init; }
 
-    private ITrustPolicy? Trust { get; init; }
+    public ITrustPolicy? Trust { get; init; }
 
-    private NodePolicy Floors { get; init; } = new();
+    public NodePolicy Floors { get; init; } = new();
 
-    private EpsilonLatch Latch { get; init; } = new();
+    public EpsilonLatch Latch { get; init; } = new();
 
     /// <summary>Whether the handlers may be those of a program that embeds the node.</summary>
-    private bool IsEmbedded { get; init; }
+    public bool IsEmbedded { get; init; }
 
-    private bool HasData { get; init; } = true;
+    public bool HasData { get; init; } = true;
 
-    private bool ReadsTables { get; init; }
+    public string[] AllowedByName { get; init; } = [];
 
-    private string[] AllowedByName { get; init; } = [];
-
-    private IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
-
-    /// <summary>The gate of a node and its dataset. All state is in the options, so any number of instances agree.</summary>
-    public static DisclosureGate Of(NodeOptions options)
-    {
-        var spending = options.Spending ?? (options.Trainer as IAnswersSubjects)?.Spending;
-        return new DisclosureGate(options.Owner, options.Record, spending)
-        {
-            Self = new NodeId(new Hash256(options.Key.Id.Span)),
-            Dataset = options.Dataset,
-            BeforeAnswer = options.BeforeAnswer,
-            BeforeVector = options.BeforeVector,
-            ObjectionToParties = options.ObjectionToParties,
-            ChargeProject = options.ChargeProject,
-            Trust = options.Trust,
-            Floors = options.Policy,
-            IsEmbedded = options.Jobs is null,
-            Latch = options.EpsilonLatch,
-            HasData = options.HasData,
-            ReadsTables = options.Trainer is TableTrainer,
-            Allowed = options.Subjects,
-            AllowedByName = [.. options.AllowedByName, .. options.Owner?.Policy.Subjects ?? []],
-        };
-    }
+    public IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
 
     /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
-    public PartyRefusal? AtJoin(string server, Hash256 serverKey, RunId run, JobTerms job)
+    public PartyRefusal? AtJoin(string server, Hash256 serverKey, RunId run, JobFacts job)
     {
         var declared = job.Declaration;
         var facts = FactsOf(job);
@@ -86,23 +61,18 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             return refusal;
         }
 
-        if (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables)
-        {
-            return CannotFilter;
-        }
-
         return declared.SumsStaySecret ? NotAllowed(declared) : null;
     }
 
     /// <summary>Why the node would decline the rounds of a job that it may join, or null.</summary>
-    public PartyRefusal? AsParty(JobTerms job) =>
+    public PartyRefusal? AsParty(JobFacts job) =>
         NotAllowed(job.Declaration) ?? OwnerRules.Refusal([.. _rules.Policy.Refuses(FactsOf(job))]);
 
     /// <summary>Notes that the node has joined a job.</summary>
     /// <exception cref="RecordException">The note cannot be stored.</exception>
-    public void Enter(JobTerms job)
+    public void Enter(JobFacts job)
     {
-        if (HasData && job.Noise is not null && AsParty(job) is null)
+        if (HasData && job.HasNoise && AsParty(job) is null)
         {
             Latch.Set(Dataset);
         }
@@ -256,7 +226,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     private PartyRefusal? OutsideProject(RoundOrder order) =>
         ObjectionToParties?.Invoke(order) is { } reason ? new PartyRefusal(reason, reason) : null;
 
-    private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
+    private JobFacts FactsOf(JobFacts job) => job with { Dataset = Dataset };
 
     private PartyRefusal? NotAllowed(Declaration declared) =>
         declared.IsAllowedByDefault || Allowed.ContainsKey(declared.Subject)

@@ -2,8 +2,9 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// One line of a record: a JSON object with its number <c>n</c>, the time <c>at</c> (UTC), the <c>event</c>, what it is about, and the SHA-256 of

@@ -1,6 +1,7 @@
+using DemoFl.Protocol;
 using DemoFl.Storage;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Appends lines to the newest file of a record. What an append that failed has left behind is taken back, at once or before the next one. One call

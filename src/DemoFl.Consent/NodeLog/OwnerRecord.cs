@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// The owner's own record of everything that ever left one node: what and to whom, how many bytes, and never the content. What matters is on the
@@ -52,12 +52,12 @@ internal sealed class OwnerRecord : IDisposable
     }
 
     /// <summary>Counts a message that leaves now.</summary>
-    internal void Count(Google.Protobuf.IMessage message)
+    internal void Count(int bytes)
     {
         lock (_gate)
         {
             _messages++;
-            _bytes += message.CalculateSize();
+            _bytes += bytes;
         }
     }
 

@@ -1,4 +1,6 @@
-namespace DemoFl.Node.Owner;
+using DemoFl.Protocol;
+
+namespace DemoFl.Consent;
 
 /// <summary>The names of the node log's fields, for its writer and its readers.</summary>
 internal static class LogField

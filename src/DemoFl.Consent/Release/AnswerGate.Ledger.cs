@@ -1,9 +1,10 @@
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>The gate for a ledger. It counts as the plain layout in which every other party is a server, and a block as a round.</summary>
-internal sealed partial class DisclosureGate
+internal sealed partial class AnswerGate
 {
     /// <summary>The disclosure log that <see cref="ChargeBlock"/> charges; null without a privacy budget.</summary>
     public string? LogPath => spending is null ? null : Path.GetFullPath(spending.Book);
@@ -11,7 +12,7 @@ internal sealed partial class DisclosureGate
     /// <summary>Checks a ledger job before the party connects to anyone.</summary>
     /// <param name="job">The job's facts.</param>
     /// <param name="peers">The other parties' names and key hashes.</param>
-    /// <exception cref="NodeRefusedException">The policy refuses the job.</exception>
+    /// <exception cref="LedgerRefusalException">The policy refuses the job.</exception>
     public void AdmitLedger(JobFacts job, IEnumerable<(string Name, Hash256 Key)> peers)
     {
         var policy = _rules.Policy;
@@ -22,7 +23,7 @@ internal sealed partial class DisclosureGate
     /// <summary>Checks the round limits and charges the privacy budget, before a gradient is computed.</summary>
     /// <param name="epsilon">The pure epsilon of one block; 0 for no noise.</param>
     /// <param name="blocks">The remaining blocks, including this one. The privacy budget must cover all of them.</param>
-    /// <exception cref="NodeRefusedException">The policy's rounds are used up.</exception>
+    /// <exception cref="LedgerRefusalException">The policy's rounds are used up.</exception>
     /// <exception cref="BookRefusalException">The privacy budget would be exceeded.</exception>
     /// <exception cref="RecordException">The round cannot be counted.</exception>
     public void ChargeBlock(double epsilon, long blocks)
@@ -47,7 +48,10 @@ internal sealed partial class DisclosureGate
         if (OwnerRules.Refusal([.. refusals]) is { Reason: var reason })
         {
             record?.Note(RecordNote.Refused(reason));
-            throw new NodeRefusedException($"This party does not send its gradient: {reason}.");
+            throw new LedgerRefusalException($"This party does not send its gradient: {reason}.");
         }
     }
 }
+
+/// <summary>The owner's policy rules out a ledger, or its next block.</summary>
+internal sealed class LedgerRefusalException(string message) : Exception(message);

@@ -1,4 +1,6 @@
-namespace DemoFl.Node.Owner;
+using DemoFl.Protocol;
+
+namespace DemoFl.Consent;
 
 /// <summary>An owner's policy with the count of rounds that it needs: judges what a server asks of this node.</summary>
 /// <param name="Policy">What the owner accepts.</param>

@@ -1,6 +1,6 @@
 using DemoFl.Storage;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Remembers the datasets with which a node has joined a differentially private job, so that a server cannot return with the same job

@@ -1,12 +1,15 @@
-using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>What an owner's policy judges of a job or a round; null where it is not known.</summary>
 internal sealed record JobFacts
 {
+    /// <summary>The declaration of the job's main rounds, or of the round.</summary>
+    public required Declaration Declaration { get; init; }
+
     /// <summary>The model, as the job names it, without the layer that standardises columns; null where nothing is trained.</summary>
     public string? Model { get; init; }
 
@@ -52,18 +55,10 @@ internal sealed record JobFacts
     /// <summary>The privacy cost of the whole job, where it is known from a job file. A node charges round by round.</summary>
     internal PrivacySpending? Cost { get; init; }
 
-    /// <summary>What a server announces at the join.</summary>
-    public static JobFacts Of(JobTerms job) => Of(job.Declaration, job.Layout) with
-    {
-        Model = job.HasWeights ? WithoutScaling(job.Model) : ModelOf(job.Declaration),
-        Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
-        Standardizes = job.HasWeights && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
-        PartiesMayVary = job is { HasWeights: true, Noise: null, HasFixedParties: false },
-    };
-
     /// <summary>The facts that follow from a declaration.</summary>
     internal static JobFacts Of(Declaration declared, Layout layout) => new()
     {
+        Declaration = declared,
         Subject = declared.IsAllowedByDefault || declared == ProjectDeclaration.Proposal ? null : declared.Task,
         IsProposal = declared == ProjectDeclaration.Proposal, Layout = layout, Protection = declared.Protection,
         Standardizes = declared.Standardizes, HasNoise = declared.Protection == Protection.Dp,
@@ -81,7 +76,8 @@ internal sealed record JobFacts
         return order.LocalTraining() is { } plan
             ? facts with
             {
-                Model = WithoutScaling(plan.Model), Epochs = plan.Epochs, Standardizes = plan.Stage != TrainingStage.Training || MeasuresColumns(plan.Model),
+                Model = ModelPrefixes.Remove(plan.Model), Epochs = plan.Epochs,
+                Standardizes = plan.Stage != TrainingStage.Training || ModelPrefixes.HasAny(plan.Model),
             }
             : facts;
     }
@@ -103,10 +99,4 @@ internal sealed record JobFacts
             yield return new PolicyRefusal("min-k", $"k_min is {KMin}, below this node's floor of {floors.MinKMin}; {remedy}");
         }
     }
-
-    private static bool MeasuresColumns(string model) => Models.IsStandardized(model) || Models.IsPrepared(model);
-
-    /// <summary>Such a model is the model itself behind a layer; the owner says yes to either on its own.</summary>
-    private static string WithoutScaling(string model) =>
-        Models.IsStandardized(model) ? model[Models.Standardized("").Length..] : Models.IsPrepared(model) ? model[Models.Prepared("").Length..] : model;
 }

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>The files of a record: 000001.jsonl and on, each of bounded size, none ever changed once the next one is begun.</summary>
 internal static class RecordFiles

@@ -1,9 +1,9 @@
 using System.Globalization;
-using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// What a node's owner accepts, as a policy file says it; null accepts anything. Immutable and pure: the same facts get the same answer.

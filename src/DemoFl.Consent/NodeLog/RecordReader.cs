@@ -1,6 +1,6 @@
 using DemoFl.Storage;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// Reads a record, also while a node writes it, and checks its chain: every line as it was written, in its order, none missing between the first

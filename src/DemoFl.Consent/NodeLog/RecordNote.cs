@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// What a line of the record says, beside its number, time and chain. Names, numbers, sizes and hashes of what left; never the content of an
@@ -30,13 +31,13 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
         new(LogKind.Joined, [(LogField.Run, run.ToString()), (LogField.Name, Short(server)), (LogField.Key, serverKey.ToString())]);
 
     /// <summary>Likewise, with the job as the server describes it, and its row filter. The parser bounds the filter's length.</summary>
-    internal static RecordNote Joined(Standby.JobOffer job, string server, Hash256 serverKey)
+    public static RecordNote Joined(RunId run, string server, Hash256 serverKey, uint job, string name, string author, string? filter)
     {
-        List<(string Key, JsonNode? Value)> fields = [.. Joined(job.Run, server, serverKey).Fields];
-        fields.Add((LogField.Job, job.Brief.Number));
-        fields.Add((LogField.JobName, Short(job.Brief.Name)));
-        fields.Add((LogField.Author, Short(job.Brief.Author)));
-        if (job.Terms.Filter is { } filter)
+        List<(string Key, JsonNode? Value)> fields = [.. Joined(run, server, serverKey).Fields];
+        fields.Add((LogField.Job, job));
+        fields.Add((LogField.JobName, Short(name)));
+        fields.Add((LogField.Author, Short(author)));
+        if (filter is not null)
         {
             fields.Add((LogField.Where, filter));
         }

@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>One setting of the owner's policy that something does not meet.</summary>
 /// <param name="Setting">The setting's key.</param>

@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>A record as it was read.</summary>
 /// <param name="Lines">Oldest first.</param>

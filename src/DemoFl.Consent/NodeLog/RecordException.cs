@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>
 /// What a node's owner would want written down cannot be: the disk is full or read-only, or another process has the folder. What was to be

@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>The values of <see cref="RecordLine.Event"/>. <see cref="RecordNote"/> describes each.</summary>
 internal static class LogKind

@@ -1,6 +1,7 @@
 using DemoFl.Identity;
+using DemoFl.Protocol;
 
-namespace DemoFl.Node.Owner;
+namespace DemoFl.Consent;
 
 /// <summary>Resolves the names in a policy's <c>leaders</c> by the node's own roster, and never by the server's word.</summary>
 internal static class LeaderNames

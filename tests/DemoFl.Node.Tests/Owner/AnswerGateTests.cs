@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Tests.Trainers;
 using DemoFl.Privacy;
@@ -5,7 +6,7 @@ using DemoFl.Trees;
 
 namespace DemoFl.Node.Tests.Owner;
 
-public sealed class DisclosureGateTests : FolderTests
+public sealed class AnswerGateTests : FolderTests
 {
     private static readonly IdentityKey Key = IdentityKey.Create();
     private static readonly PrivacyBudget Budget = new(1, 1e-5);
@@ -59,10 +60,10 @@ public sealed class DisclosureGateTests : FolderTests
     public void Latch_InAFolder_SurvivesARestartForItsDatasetUnlessTrainingIsAllowed()
     {
         NodeOptions Restarted() => _options with { EpsilonLatch = EpsilonLatch.In(Folder["state"]), Dataset = "trial" };
-        DisclosureGate.Of(Restarted()).Enter(Exact);
+        NodeGate.Of(Restarted()).Enter(Exact.Facts());
         Assert.Null(AtJoin(Restarted(), Exact));
 
-        DisclosureGate.Of(Restarted()).Enter(Exact with { Noise = Noise });
+        NodeGate.Of(Restarted()).Enter((Exact with { Noise = Noise }).Facts());
         Assert.NotNull(AtJoin(Restarted(), Exact));
         Assert.Null(AtJoin(Restarted(), Exact with { Noise = Noise }));
         Assert.Null(AtJoin(Restarted() with { Dataset = "other" }, Exact));
@@ -73,7 +74,7 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Node_ThatHasNotAllowedSecretSums_NeitherJoinsNorLeads()
     {
-        var gate = DisclosureGate.Of(_options);
+        var gate = NodeGate.Of(_options);
         Assert.All(Declarations.All.Where(d => d.SumsStaySecret), declared =>
         {
             Assert.Contains(
@@ -94,7 +95,7 @@ public sealed class DisclosureGateTests : FolderTests
     public void Objection_ChecksumOfASecretSum_IsRefused(string subject)
     {
         var subjects = new Dictionary<string, IPartySubject> { [subject] = new VerifiedTreeParty(() => null!) };
-        var gate = DisclosureGate.Of(_options with { Subjects = subjects });
+        var gate = NodeGate.Of(_options with { Subjects = subjects });
 
         Assert.Null(gate.Objection(OrderOf(subject)));
         Assert.Contains("checksum", gate.Objection(OrderOf(subject) with { HasChecksum = true }), StringComparison.Ordinal);
@@ -105,7 +106,7 @@ public sealed class DisclosureGateTests : FolderTests
     public void Party_OfSecretSums_NeedsEveryLeaderToBeAParty()
     {
         var subjects = new Dictionary<string, IPartySubject> { [TreeDeclarations.Verified] = new VerifiedTreeParty(() => null!) };
-        var gate = DisclosureGate.Of(_options with { Subjects = subjects });
+        var gate = NodeGate.Of(_options with { Subjects = subjects });
         var leaders = OwnerPolicyTests.Leaders();
         var order = OrderOf(TreeDeclarations.Verified) with { Participants = [.. leaders.Seats.Select(seat => seat.Holder)] };
 
@@ -117,7 +118,7 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Objection_RoundWithoutAChecksum_IsRefused()
     {
-        string? objection = DisclosureGate.Of(_options).Objection(OrderOf(TreeRun.Subject) with { HasChecksum = false });
+        string? objection = NodeGate.Of(_options).Objection(OrderOf(TreeRun.Subject) with { HasChecksum = false });
 
         Assert.Contains("no checksum", objection, StringComparison.Ordinal);
     }
@@ -125,7 +126,7 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Objection_NoiseThatDoesNotMatchTheDeclaration_IsRefused()
     {
-        var gate = DisclosureGate.Of(_options);
+        var gate = NodeGate.Of(_options);
         foreach (string subject in Declarations.All.Where(d => d is { Protection: Protection.Dp, OwnLayout: null }).Select(d => d.Subject))
         {
             Assert.Null(gate.Objection(OrderOf(subject, Noise, round: 3)));
@@ -145,7 +146,7 @@ public sealed class DisclosureGateTests : FolderTests
         using var other = IdentityKey.Create();
         var roster = Roster.Empty.With(new RosterEntry("alice", Key.PublicKey));
         roster = roster.With(new RosterEntry("uni", other.PublicKey) { IsSpare = true });
-        var gate = DisclosureGate.Of(_options with { Trust = new RosterTrust(roster) });
+        var gate = NodeGate.Of(_options with { Trust = new RosterTrust(roster) });
         var site = new NodeId(new Hash256(Key.Id.Span));
         var spare = new NodeId(new Hash256(other.Id.Span));
 
@@ -157,7 +158,7 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Charge_BlankRound_CostsNothingAndFindsAnExhaustedBudget()
     {
-        var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], Budget));
+        var gate = new AnswerGate(null, null, new SpendingRule(Folder["t.book"], Budget));
         double Charge(ulong round, PartyAnswer answer) => gate.Charge(OrderOf("any", Noise, round), answer)!.Loss().EpsilonAt(Budget.Delta);
 
         Assert.Equal(0, Charge(1, new BlankAnswer()));
@@ -169,7 +170,7 @@ public sealed class DisclosureGateTests : FolderTests
     [Fact]
     public void Charge_AnswerOfALoggedRound_NeedsAnEntry()
     {
-        var gate = new DisclosureGate(null, null, null);
+        var gate = new AnswerGate(null, null, null);
         var opened = OwnerBook.Open(Folder["t.book"]);
         var entered = OwnerBook.Open(Folder["t.book"]);
         entered.EnterNoised(1);
@@ -188,10 +189,10 @@ public sealed class DisclosureGateTests : FolderTests
     [InlineData("trees")]
     [InlineData("statistics")]
     public void Charge_TaskOfAProgramThatClaimsNoLevel_NeedsNoEntry(string subject) =>
-        Assert.Null(DisclosureGate.Of(_options).Charge(OrderOf(subject), new ExactAnswer([1])));
+        Assert.Null(NodeGate.Of(_options).Charge(OrderOf(subject), new ExactAnswer([1])));
 
     private static string? AtJoin(NodeOptions options, JobTerms job) =>
-        DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
+        NodeGate.AtJoin(options, "fl", default, default, job)?.Reason;
 
     private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null, ulong round = 1) =>
         new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default)
