@@ -42,7 +42,7 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
                 return field;
             }
 
-            return new PreparationLog(() => rule.Book, SmallestCount.Usual, Author: "");
+            return new PreparationLog(() => rule.Book, SmallestCount.Usual);
         }
         set;
     }

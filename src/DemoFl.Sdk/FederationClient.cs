@@ -1,5 +1,5 @@
 using DemoFl.Hosting.Drivers;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using DemoFl.Consent;
 
 namespace DemoFl.Cli.Tests;
 

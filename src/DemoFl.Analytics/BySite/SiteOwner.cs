@@ -17,14 +17,11 @@ internal sealed record SiteOwner(string Name)
     /// <summary>The dataset, as messages name it.</summary>
     public string Data { get; init; } = Name;
 
-    /// <inheritdoc cref="OwnerTableSource.Author"/>
-    public string Author { get; init; } = "";
+    /// <inheritdoc cref="OwnerTableSource.Gate"/>
+    public Gate Gate { get; init; } = Gate.Silent;
 
-    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
-    public string Purpose { get; init; } = "";
-
-    /// <inheritdoc cref="OwnerTableSource.OnRequest"/>
-    public Action<OwnerRequest>? OnRequest { get; init; }
+    /// <summary>See <see cref="ConsentPlace.Name"/>.</summary>
+    private string PlaceName { get; init; } = Name;
 
     /// <inheritdoc cref="OwnerTableSource.Tell"/>
     public Action<string> Tell { get; init; } = _ => { };
@@ -34,7 +31,7 @@ internal sealed record SiteOwner(string Name)
     /// <param name="title">The question in one line.</param>
     /// <param name="persons">See <see cref="RequestSummary.Persons"/>.</param>
     /// <param name="columns">The columns that are used, if they are known.</param>
-    public static OwnerRequest RequestOf(string terms, string title, string persons, string[] columns)
+    public static Ask RequestOf(string terms, string title, string persons, string[] columns)
     {
         var finding = new RequestFinding(
             Risk.Medium,
@@ -42,7 +39,7 @@ internal sealed record SiteOwner(string Name)
                 + "one of your persons can expose them.",
             "Approve if you would publish your site's own figures. The pooled result does not depend on it."
         );
-        return new OwnerRequest(RequestKind.Figures, terms, title)
+        return new Ask(AskKind.Figures, terms, title)
         {
             Summary = new RequestSummary(finding, persons, columns)
             {
@@ -62,24 +59,30 @@ internal sealed record SiteOwner(string Name)
         {
             Book = table.KeepsBook ? () => table.Book : null,
             Data = table.Path,
-            Author = table.Author,
-            Purpose = table.Purpose,
-            OnRequest = table.OnRequest,
+            PlaceName = table.PlaceName ?? Path.GetFullPath(table.Path),
+            Gate = table.Gate,
             Tell = table.Tell,
         };
 
-    /// <summary>The decision of the policy or of the owner. An undecided request is left for the owner.</summary>
-    public SiteConsent Decide(OwnerRequest request)
+    /// <summary>The section for a job's request; null if the policy has decided, or nobody can be asked.</summary>
+    public Section? SectionOf(Ask figures)
     {
-        if (Consents is not null || Book is null)
+        var ofJob = figures with { Author = Gate.Author, Purpose = Gate.Purpose };
+        return Consents is null && Book is not null ? new Section(ConsentPlace.OfDataset(PlaceName, Book()), ofJob) : null;
+    }
+
+    /// <summary>The decision of the policy or of the owner. An undecided request is left for the owner.</summary>
+    public SiteConsent Decide(Ask figures)
+    {
+        if (SectionOf(figures) is not { } section)
         {
             return Consents == true ? SiteConsent.Given : SiteConsent.Denied;
         }
 
-        return Approvals.OfDataset(Book(), OnRequest).Submit(request with { Author = Author, Purpose = Purpose }) switch
+        return Gate.Decide(section).Objections switch
         {
-            RequestState.Approved => SiteConsent.Given,
-            RequestState.Denied => SiteConsent.Denied,
+            [] => SiteConsent.Given,
+            [{ IsDenial: true }] => SiteConsent.Denied,
             _ => SiteConsent.Pending,
         };
     }

@@ -114,4 +114,4 @@ internal sealed class SiteReleaseParty
 /// <param name="Request">From <see cref="SiteOwner.RequestOf"/>.</param>
 /// <param name="Own">One for each sheet; empty if the site no longer has the data of the pooled rounds.</param>
 /// <param name="Record">Enters a sheet, by its index, in the disclosure log before it leaves. Returns that log, or null for none.</param>
-internal sealed record SiteOffer(SiteOwner Owner, OwnerRequest Request, OwnSheet[] Own, Func<int, OwnerBook?> Record);
+internal sealed record SiteOffer(SiteOwner Owner, Ask Request, OwnSheet[] Own, Func<int, OwnerBook?> Record);

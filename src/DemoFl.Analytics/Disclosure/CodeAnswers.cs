@@ -32,7 +32,7 @@ internal sealed class CodeAnswers(OwnerTableSource source, string text, CohortSk
     /// <summary>The request that must be approved before the code gets these rows; null if none is needed.</summary>
     /// <param name="told">The keys of the findings in the approved request for the job.</param>
     /// <param name="persons">See <see cref="RequestSummary.Persons"/>.</param>
-    public OwnerRequest? RequestBeyond(string[] told, string persons)
+    public Ask? RequestBeyond(string[] told, string persons)
     {
         if (!source.AsksOwner || !Keys.Except(told).Any())
         {
@@ -40,7 +40,7 @@ internal sealed class CodeAnswers(OwnerTableSource source, string text, CohortSk
         }
 
         string title = TextTable.Printable(text);
-        return new OwnerRequest(RequestKind.Question, $"question: {title}\nmin-rows: {minRows}\n", title)
+        return new Ask(AskKind.Question, $"question: {title}\nmin-rows: {minRows}\n", title)
         {
             Version = cohort.Version,
             Disclosures = Keys,
@@ -55,7 +55,7 @@ internal sealed class CodeAnswers(OwnerTableSource source, string text, CohortSk
 
     /// <summary>Returns if the owner has approved a request of <see cref="RequestBeyond"/>. The server is not told its cause.</summary>
     /// <exception cref="NoAnswerException">The approval is missing.</exception>
-    public void Require(OwnerRequest request) => source.Consent.RequireFurther(request);
+    public void Require(Ask request) => source.Consent.RequireFurther(request);
 
     /// <summary>Logs the job before its first result leaves. Repeating that changes nothing.</summary>
     /// <param name="run">The run's id.</param>

@@ -57,7 +57,7 @@ internal sealed class ColumnReadings
     }
 
     /// <summary>Accepts those readings for as long as a request stays approved.</summary>
-    public static void AcceptWith(OwnerRequest request, OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
+    public static void AcceptWith(Ask request, OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
     {
         using var rows = source.Open(schema, fields);
         ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
@@ -71,11 +71,11 @@ internal sealed class ColumnReadings
 
     /// <summary>Pins the first readings, before any answer or refusal can depend on them.</summary>
     /// <returns>The request for the readings that the owner has not accepted, not yet submitted; null if there are none.</returns>
-    public static OwnerRequest? Pin(OwnerTableSource source, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)
+    public static Ask? Pin(OwnerTableSource source, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)
     {
         var readings = new ColumnReadings(source, rows, fields, cancellation);
         var key = rows.Schema.Identifier is { } identifier ? rows.ReadingOf(identifier) : null;
-        OwnerRequest? request = null;
+        Ask? request = null;
         ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
         {
             request = readings.Pin(pins);
@@ -87,11 +87,11 @@ internal sealed class ColumnReadings
         return request;
     }
 
-    private OwnerRequest? Pin(ReadingPins pins)
+    private Ask? Pin(ReadingPins pins)
     {
         // The terms name the schema's fields and not the file's columns, so that the ID is the same at every site.
         var terms = _asked.Select(a => $"{_schema.Fields[a.Field].Name}: {a.Reading.Describe()}\n").Order(StringComparer.Ordinal);
-        var request = new OwnerRequest(RequestKind.Reading, string.Concat(terms), Title: "");
+        var request = new Ask(AskKind.Reading, string.Concat(terms), Title: "");
         List<string> unreviewed = [];
         var open = new List<(string Column, string Line)>();
         foreach (var (field, reading) in _asked)

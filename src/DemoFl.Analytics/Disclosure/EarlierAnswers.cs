@@ -68,8 +68,8 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     {
         string terms =
             $"question: {TextTable.Printable(query.Text)}\nmin-rows: {query.MinRows}\n"
-            + $"schema: {OwnerRequest.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n{scope}";
-        var request = new OwnerRequest(RequestKind.Question, terms, query.Text) { Version = query.Version };
+            + $"schema: {Ask.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n{scope}";
+        var request = new Ask(AskKind.Question, terms, query.Text) { Version = query.Version };
         var findings = RequestRatings.WithFailedRule(query, Findings(query), comparesRows);
         request = request with
         {

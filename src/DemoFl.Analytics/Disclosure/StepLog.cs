@@ -59,7 +59,7 @@ internal sealed class StepLog(OwnerTableSource source, EarlierAnswers earlier)
             return;
         }
 
-        string question = OwnerRequest.IdOf($"{query.Text}\n{query.IsRestricted}\n{ExactGroup.Of(order)}\n{query.Version}");
+        string question = Ask.IdOf($"{query.Text}\n{query.IsRestricted}\n{ExactGroup.Of(order)}\n{query.Version}");
         var entry = new AnsweredStep(question, $"{order.Run}", order.Round.Value, step, step == 0 ? "" : hash())
         {
             Revision = StudyState.CurrentRevision,

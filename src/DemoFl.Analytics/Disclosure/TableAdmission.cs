@@ -104,8 +104,8 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
     }
 
     /// <summary>In a project, the rows outside the cohort hide nobody, because another job can leave out just those.</summary>
-    private OwnerRequest Describe(
-        OwnerRequest request,
+    private Ask Describe(
+        Ask request,
         RowFilter filter,
         SchemaRows rows,
         IEnumerable<int> fields,

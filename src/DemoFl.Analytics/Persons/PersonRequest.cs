@@ -11,7 +11,7 @@ namespace DemoFl.Learning;
 /// </summary>
 internal static class PersonRequest
 {
-    public static void Submit(Approvals approvals, Persons persons)
+    public static void Submit(Gate gate, ConsentPlace place, Persons persons)
     {
         var finding = new RequestFinding(
             Risk.Unrated,
@@ -19,26 +19,26 @@ internal static class PersonRequest
                 + "node counts by it until you decide.",
             "Approve if it does. Deny only if it does not: minimum counts then go by rows, or by another such column."
         );
-        var request = new OwnerRequest(RequestKind.Person, persons.Column, "The column that identifies a person")
+        var request = new Ask(AskKind.Person, persons.Column, "The column that identifies a person")
         {
             Author = "your node",
             Purpose = "Protect persons who have several rows",
             Summary = new(finding, $"{persons.Rows:N0} rows of {persons.Count:N0} persons", [persons.Column], "Nothing is sent to anyone."),
             Details = ["If another column identifies persons, run `demofl data check` with --person and that column."],
         };
-        IfAccessible(() => approvals.Submit(request));
+        IfAccessible(() => gate.Mention(new Section(place, request)));
     }
 
     /// <summary>The owner's decisions in the requests beside these disclosure logs.</summary>
     public static PersonChoice ChoiceIn(IEnumerable<string> books)
     {
-        List<OwnerRequest> requests = [];
+        List<Decision> requests = [];
         foreach (string book in books)
         {
-            IfAccessible(() => requests.AddRange(Approvals.OfDataset(book).OfKind(RequestKind.Person)));
+            IfAccessible(() => requests.AddRange(Gate.Decisions(ConsentPlace.Beside(book), AskKind.Person)));
         }
 
-        var columns = requests.ToLookup(request => request.State, request => request.Terms);
+        var columns = requests.ToLookup(request => request.State, request => request.Ask.Terms);
         return columns[RequestState.Approved].LastOrDefault() is { } confirmed
             ? new PersonChoice(confirmed)
             : PersonChoice.Undecided with
@@ -49,7 +49,7 @@ internal static class PersonRequest
 
     /// <summary>Removes the requests, which a <see cref="PersonFile"/> has answered.</summary>
     public static void Withdraw(string book) =>
-        IfAccessible(() => Approvals.OfDataset(book).RemoveAll(request => request.Kind == RequestKind.Person));
+        IfAccessible(() => Gate.Forget(ConsentPlace.Beside(book), request => request.Ask.Kind == AskKind.Person));
 
     private static void IfAccessible(Action use)
     {

@@ -16,7 +16,7 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     public Func<string, NodeId, bool> IsListed { get; init; } = (_, _) => true;
 
     /// <summary>The owner's request, without the version and details.</summary>
-    public OwnerRequest Request => new(RequestKind.Plan, (Announced ?? Plan).Text, PlanWords.Title(Announced ?? Plan));
+    public Ask Request => new(AskKind.Plan, (Announced ?? Plan).Text, PlanWords.Title(Announced ?? Plan));
 
     /// <summary>The plan that the owner decides on, once <see cref="Plan"/> has only the sites that have settled; otherwise null.</summary>
     public StudyPlan? Announced { get; init; }

@@ -145,7 +145,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private PartyAnswer RollCall(RoundOrder order, NodeId self, CancellationToken cancellation)
     {
-        if (Offer.NeedsApproval && source().Consent.ApprovedVersionOf(Offer.Request) is null)
+        if (Offer.NeedsApproval && source().Consent.ApprovedOf(Offer.Request) is null)
         {
             throw new NoAnswerException("its owner has not approved the plan");
         }
@@ -209,7 +209,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         };
         var question = _question?.Name == planned.Name ? _question : Open(planned);
         _question = question;
-        if (Offer.NeedsApproval && source().Consent.ApprovedVersionOf(Offer.Request) is null)
+        if (Offer.NeedsApproval && source().Consent.ApprovedOf(Offer.Request) is null)
         {
             throw new UnapprovedException("its owner has not approved the plan");
         }
@@ -248,7 +248,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     {
         var bySite = PlanSheets.Of(state);
         string version = TableVersion.Of(Offer, source(), cancellation).Digest;
-        bool isApproved = !Offer.NeedsApproval || source().Consent.ApprovedVersionOf(Offer.Request) == version;
+        bool isApproved = !Offer.NeedsApproval || source().Consent.ApprovedOf(Offer.Request)?.Version == version;
         StudyParty.OwnPart[] parts = isApproved ? [.. bySite.Questions.Select(PartOf).OfType<StudyParty.OwnPart>()] : [];
         var request = PlanSheets.RequestOf(Offer.Plan, version, ExactGroup.Of(order));
         var figures = Array.ConvertAll(parts, part => part.Figures);
@@ -304,7 +304,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
                 IsForPlan = true,
                 Runner = Runner,
                 RequireOwnEstimates = RequireOwnEstimates,
-                MayCountFlows = () => !Offer.NeedsApproval || source().Consent.CoversFlowsOf(Offer.Request),
+                MayCountFlows = () => !Offer.NeedsApproval || DisclosureKeys.MentionsFlows(source().Consent.ApprovedOf(Offer.Request)),
             },
             UncheckedVersion: null
         );
@@ -314,7 +314,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             return question;
         }
 
-        string approved = source().Consent.ApprovedVersionOf(Offer.Request)
+        string approved = source().Consent.ApprovedOf(Offer.Request)?.Version
             ?? throw new UnapprovedException("its owner has not approved the plan");
 
         // A project's readings rest on its own approval, and must not outlast it.

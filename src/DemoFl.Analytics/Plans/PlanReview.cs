@@ -18,14 +18,16 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     private bool HasFlows => offer.Own.Any(question => _plan.QuestionOf(question).Where is not null);
 
+    private Decision? Known => Gate.LastDecision(source.Place, offer.Request.Id);
+
     /// <summary>The request for the table as it is now. If the owner has approved a similar plan, it has only what is new.</summary>
-    public OwnerRequest ToRequest()
+    public Ask ToRequest()
     {
         var version = TableVersion.Of(offer, source, cancellation);
-        var known = source.Approvals.Find(offer.Request);
-        if (known?.Version == version.Digest && !known.AwaitsRating)
+        var known = Known;
+        if (known is { IsOver: false } and not { State: RequestState.Pending, Ask.Summary: null } && known.Ask.Version == version.Digest)
         {
-            return WithNewDisclosures(known, version) ?? known;
+            return WithNewDisclosures(known, version) ?? known.Ask;
         }
 
         var earlier = SketchOfApproval(known) is "" ? FindAmended() : known;
@@ -57,7 +59,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             lines = [.. Changes(version, amended, findings, readings), .. lines];
         }
 
-        bool knowsOfFlows = earlier is { State: RequestState.Approved } && DisclosureKeys.MentionsFlows(earlier);
+        bool knowsOfFlows = earlier is { State: RequestState.Approved } && DisclosureKeys.MentionsFlows(earlier.Ask);
         if (HasFlows && !knowsOfFlows)
         {
             lines = [.. lines, PlanWords.Flows];
@@ -98,10 +100,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     }
 
     /// <summary>The request again if the plan now reveals more than its owner was told; otherwise null.</summary>
-    public OwnerRequest? RevealsMore() =>
+    public Ask? RevealsMore() =>
         TableVersion.Of(offer, source, cancellation) is var version
-        && source.Approvals.Find(offer.Request) is { } known
-        && known.Version == version.Digest
+        && Known is { } known
+        && known.Ask.Version == version.Digest
             ? WithNewDisclosures(known, version)
             : null;
 
@@ -109,13 +111,14 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     /// The request again if it did not say that an estimate may be the site's own; otherwise null. An approval from before requests said
     /// so holds as long as enough sites inform every estimate.
     /// </summary>
-    public OwnerRequest? WithOwnEstimates() =>
-        source.Approvals.Find(offer.Request) is { } known
+    public Ask? WithOwnEstimates() =>
+        Known is { } known
             ? WithNewDisclosures(known, TableVersion.Of(offer, source, cancellation), ofOwnEstimates: true)
             : null;
 
-    private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version, bool ofOwnEstimates = false)
+    private Ask? WithNewDisclosures(Decision decision, TableVersion version, bool ofOwnEstimates = false)
     {
+        var known = decision.Ask;
         var evaluation = Evaluate(offer, version, skipsAnswered: true);
         var relevant = Array.FindAll(evaluation.Findings, found => (found.Kind == FindingKind.OwnEstimate) == ofOwnEstimates);
         if (!DisclosureKeys.MentionsFlows(known))
@@ -150,8 +153,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
-            PassesAt = known.State == RequestState.Approved ? FindingWords.RiskUnasked(added) : null,
-            PassedAt = null,
+            PassesAt = decision.State == RequestState.Approved ? FindingWords.RiskUnasked(added) : null,
             Concerns = _plan.Project is null ? null : FindingWords.Concerns(added),
         };
     }
@@ -190,11 +192,11 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             ];
 
     /// <summary>The sketch of the table for which a request was last approved; empty if it never was, or is denied.</summary>
-    private static string SketchOfApproval(OwnerRequest? request) =>
+    private static string SketchOfApproval(Decision? request) =>
         request?.State switch
         {
-            RequestState.Approved => request.Sketch,
-            RequestState.Pending => request.ApprovedSketch,
+            RequestState.Approved => request.Ask.Sketch,
+            RequestState.Pending or RequestState.Withdrawn => request.Ask.ApprovedSketch,
             _ => null,
         } ?? "";
 
@@ -206,13 +208,13 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
     /// <summary>A project's questions share their purpose, and amend nothing.</summary>
-    private OwnerRequest? FindAmended() =>
-        _plan.Project is null ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : null;
+    private Decision? FindAmended() =>
+        _plan.Project is null ? Gate.Decisions(source.Place, AskKind.Plan).LastOrDefault(IsAmended) : null;
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
-    private bool IsAmended(OwnerRequest request)
+    private bool IsAmended(Decision request)
     {
-        if (SketchOfApproval(request) is "" || StudyPlan.Find(request.Terms) is not { Project: null } other)
+        if (SketchOfApproval(request) is "" || StudyPlan.Find(request.Ask.Terms) is not { Project: null } other)
         {
             return false;
         }
@@ -235,11 +237,12 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 : "Every site that takes part receives the sums. The project's analysts can ask again until you revoke your approval.",
         ];
 
-    private Amended AmendedBy(OwnerRequest earlier, TableVersion version)
+    private Amended AmendedBy(Decision decision, TableVersion version)
     {
+        var earlier = decision.Ask;
         var before = offer with { Plan = StudyPlan.Find(earlier.Terms)! };
         var versionBefore = earlier.Terms == _plan.Text ? version : TableVersion.Of(before, source, cancellation);
-        return new Amended(earlier, before, versionBefore, versionBefore.RowsChangedSince(SketchOfApproval(earlier)));
+        return new Amended(earlier, before, versionBefore, versionBefore.RowsChangedSince(SketchOfApproval(decision)));
     }
 
     private string[] Changes(TableVersion version, Amended amended, DisclosureFinding[] findings, string[] readings)
@@ -290,5 +293,5 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     }
 
     /// <summary>The approved request that a plan amends, with today's table as that plan reads it.</summary>
-    private sealed record Amended(OwnerRequest Request, PlanOffer Offer, TableVersion Version, long ChangedRows);
+    private sealed record Amended(Ask Request, PlanOffer Offer, TableVersion Version, long ChangedRows);
 }

@@ -58,13 +58,13 @@ internal sealed class PlanSheets
     /// <param name="plan">The plan.</param>
     /// <param name="version">The digest of its <see cref="TableVersion"/>.</param>
     /// <param name="parties">The hash of the set of parties, which counts only if the plan names no sites.</param>
-    public static OwnerRequest RequestOf(StudyPlan plan, string version, string parties)
+    public static Ask RequestOf(StudyPlan plan, string version, string parties)
     {
         var questions = Array.FindAll(plan.Questions, planned => Covers(plan, planned));
         var fields = TableSchema.Parse(Encoding.UTF8.GetBytes(plan.Schema)).Fields;
         var used = questions.SelectMany(planned => plan.FieldsOf(planned)).Distinct();
         string[] columns = [.. used.Select(field => fields[field].Name)];
-        string terms = $"plan: {OwnerRequest.IdOf(plan.Text)}\nsites: {(plan.Sites is [] ? parties : string.Join(", ", plan.Sites))}\n";
+        string terms = $"plan: {Ask.IdOf(plan.Text)}\nsites: {(plan.Sites is [] ? parties : string.Join(", ", plan.Sites))}\n";
         var request = SiteOwner.RequestOf(terms, PlanWords.Title(plan), DisclosurePreview.Uncounted, columns);
         return request with
         {

@@ -10,5 +10,5 @@ internal static class StoredPlanDetails
     public const string Harmless = "No single row was found to stand out.";
 
     /// <summary>The lines that are still true after a new finding.</summary>
-    public static IEnumerable<string> WithoutHarmless(OwnerRequest request) => request.Details.Where(line => line.Trim() != Harmless);
+    public static IEnumerable<string> WithoutHarmless(Ask request) => request.Details.Where(line => line.Trim() != Harmless);
 }

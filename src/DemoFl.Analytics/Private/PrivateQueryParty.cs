@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Projects;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -27,7 +28,7 @@ internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartyS
             throw new NoAnswerException($"the query is for {query.Subject}, and the round is for another task");
         }
 
-        source().Project?.RequireColumns(layout.Schema, layout.Fields);
+        ProjectRows.RequireColumns(source().Project, layout.Schema, layout.Fields);
 
         // Each round has fresh noise, and so is another answer.
         source().Project?.Charge(new Privacy.ProjectCounts(Questions: query.Sites == 0 ? 0 : 1), key: null);

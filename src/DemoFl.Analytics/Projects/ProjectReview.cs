@@ -8,22 +8,26 @@ namespace DemoFl.Analytics.Projects;
 
 /// <summary>Words the request for a project, after comparing it with the owner's data. Nothing of it leaves the site.</summary>
 /// <param name="project">The project.</param>
+/// <param name="log">The dataset's disclosure log.</param>
 /// <param name="source">The owner's table; null if the project has no schema.</param>
 /// <param name="table">That table as the schema reads it, or null.</param>
-internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? source, ProjectTable? table)
+internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, OwnerTableSource? source, ProjectTable? table)
 {
     private readonly ProjectTerms _terms = project.Terms;
 
     /// <summary>Whether the node can run any site functions.</summary>
     public required bool RunsFunctions { get; init; }
 
-    public OwnerRequest ToRequest()
+    /// <summary>The tasks of its kinds of work that the owner's policy refuses.</summary>
+    public required string[] RefusedTasks { get; init; }
+
+    public Ask ToRequest()
     {
         var request = ProjectWords.RequestOf(_terms, Persons());
         var summary = request.Summary!;
         List<string> remarks = [];
         List<string> details = [.. request.Details];
-        if (new EarlierSets(project.Place).FindingFor(_terms.Name, _terms.Sites, _terms.MinSites) is not null)
+        if (new EarlierSets(log).FindingFor(_terms.Name, _terms.Sites, _terms.MinSites) is not null)
         {
             remarks.Add("Its sites differ from an earlier job's, so you will be asked about that.");
         }
@@ -31,6 +35,13 @@ internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? so
         if (!RunsFunctions && _terms.Scope.Work.Contains(ProjectWork.Functions))
         {
             remarks.Add("Its site functions fail until you set --code-python or --code-rscript.");
+        }
+
+        if (RefusedTasks is not [])
+        {
+            remarks.Add($"Your policy refuses its {RequestWords.List(RefusedTasks, words: 3)}, even if you approve.");
+            string remedy = "Such jobs fail until you list their tasks under subjects, and training until you also accept it.";
+            details.AddRange(ProjectWords.Section("Your policy refuses these tasks of the project:", [.. RefusedTasks, remedy]));
         }
 
         if (source is not null && table is not null)
@@ -42,11 +53,39 @@ internal sealed class ProjectReview(ProjectConsent project, OwnerTableSource? so
             details.AddRange(ProjectWords.Section("The schema reads your columns like this:", readings));
         }
 
+        if (EarlierVersion() is { } earlier)
+        {
+            string state = $"{earlier.Decision.State}".ToLowerInvariant();
+            string[] changes = ChangesFrom(earlier);
+            string listed = RequestWords.Clipped(string.Join("; ", changes.DefaultIfEmpty("nothing within your narrowed terms")), words: 16);
+            summary = summary with { Changed = $"Since the version that you {state}: {listed}" };
+            const string Lasting = "Your narrowed terms and the questions that you have denied hold for this version too.";
+            details.InsertRange(0, ProjectWords.Section($"Changed since the version that you {state}:", [.. changes, Lasting]));
+        }
+
         return request with
         {
             Summary = summary with { Also = string.Join(' ', remarks.Append(summary.Also)) },
             Details = [.. details],
         };
+    }
+
+    /// <summary>The newest other version that the owner has decided on.</summary>
+    private OwnedProject? EarlierVersion() =>
+        Array.FindLast(OwnedProject.VersionsOf(project.Place, _terms.Name), version =>
+            version.Id != project.Id && (version.IsApproved || version.Decision.IsRefusal)
+        );
+
+    /// <summary>Compares the terms that would hold at this site.</summary>
+    private string[] ChangesFrom(OwnedProject earlier)
+    {
+        var scope = OwnedProject.InheritedScope(new Section(project.Place, _terms.Request)) ?? _terms.Scope;
+        List<string> changes = [.. ProjectWords.Terms(_terms, scope).Except(ProjectWords.Terms(earlier.Terms, earlier.Scope))];
+        changes.AddRange(ProjectWords.ChangedLimits(earlier.Scope, scope));
+        changes.AddRange(_terms.Leaders == earlier.Terms.Leaders ? [] : [$"leaders: at least {_terms.Leaders}"]);
+        changes.AddRange(_terms.Schema == earlier.Terms.Schema ? [] : ["the schema"]);
+        changes.AddRange(_terms.Purpose == earlier.Terms.Purpose ? [] : ["the purpose"]);
+        return [.. changes];
     }
 
     private string Persons()

@@ -1,13 +1,15 @@
 using System.Text;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Reporting;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Projects;
 
-/// <summary>Holds a job to the columns and the cohort of its project. It reads no data.</summary>
+/// <summary>Holds a job to the columns and the cohort of its project.</summary>
 internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
 {
     /// <exception cref="InvalidDataException">The schema is invalid.</exception>
@@ -29,6 +31,43 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
         var whole = ExpressionParser.Parse(cohort);
         bool hasCohort = BeginsWith(conditions, [.. whole.Conjuncts.Select(part => part.Source)]);
         return hasCohort ? filter : $"{whole.AsOperand} and {ExpressionParser.Parse(filter).AsOperand}";
+    }
+
+    /// <summary>A table that opens only for the columns which its job's project has at this site.</summary>
+    public static OwnerTableSource Confine(OwnerTableSource table) =>
+        table with
+        {
+            OpenByName = null,
+            Open = (schema, fields) =>
+            {
+                RequireColumns(table.Project, schema, fields);
+                return table.Open(schema, fields);
+            },
+        };
+
+    /// <summary>Returns if there is no project, or it has these fields now. A task that keeps its rows calls this in each round.</summary>
+    public static void RequireColumns(ProjectGrant? project, TableSchema schema, IReadOnlyList<int> fields)
+    {
+        if (project is not null && new ProjectRows(project.Terms, project.RequireScope()).ObjectionToColumns(schema, fields) is { } objection)
+        {
+            throw project.Refusal(objection);
+        }
+    }
+
+    /// <summary>
+    /// The clause for the analyst about the earlier answers that an ask concerns, or empty. It names only the questions of the job's
+    /// project, which its analysts have asked themselves.
+    /// </summary>
+    public static string EarlierQuestionsOf(OwnerTableSource source, Ask ask)
+    {
+        if (source.Project is not { } project || ask.Concerns is not [_, ..] concerned || source.HasPrivateJobs())
+        {
+            return "";
+        }
+
+        var own = AskedQuestion.Read(source.Book).Where(asked => asked.Project == project.Id).Select(asked => asked.Text);
+        string[] named = [.. own.Distinct().Where(text => concerned.Contains(Disclosure.DisclosureKeys.Source(text, isEarlier: true)))];
+        return named is [] ? "" : $"; it concerns the earlier {Prose.List(named.Select(text => $"'{text}'"), limit: 2)}";
     }
 
     /// <summary>Null unless a kept column could be taken for one of the table's, in a cohort's filter or by an owner.</summary>

@@ -70,7 +70,7 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
     /// <param name="project">The project.</param>
     /// <param name="answered">The versions that it or another project has had answers from.</param>
     /// <param name="minRows">The fewest persons who hide each other.</param>
-    public OwnerRequest? RequestAfter(ProjectConsent project, RowSetSketch.PersonSet[] answered, int minRows)
+    public Ask? RequestAfter(ProjectGrant project, RowSetSketch.PersonSet[] answered, int minRows)
     {
         if (answered.Any(earlier => earlier.Checksum == Persons.Checksum))
         {
@@ -90,7 +90,7 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
             "Deny until more persons have changed. If the change was a mistake, put the earlier table back."
         );
         string title = $"The project {project.Terms.Name} on a changed table";
-        return new OwnerRequest(RequestKind.Question, $"question: changed table\nproject: {project.Id}\n", title)
+        return new Ask(AskKind.Question, $"question: changed table\nproject: {project.Id}\n", title)
         {
             Version = $"{Persons.Checksum:x16}",
             Summary = new RequestSummary(finding, $"{Persons.Count:N0} persons", Columns: [])

@@ -10,7 +10,7 @@ internal static class ProjectWords
     /// <summary>The request for a project, without what depends on the owner's table.</summary>
     /// <param name="terms">The project.</param>
     /// <param name="persons">See <see cref="RequestSummary.Persons"/>.</param>
-    public static OwnerRequest RequestOf(ProjectTerms terms, string persons)
+    public static Ask RequestOf(ProjectTerms terms, string persons)
     {
         var scope = terms.Scope;
         string analysts = RequestWords.List(scope.Analysts, words: 3);
@@ -73,12 +73,12 @@ internal static class ProjectWords
     public static IEnumerable<string> ChangedTerms(ProjectTerms terms, ProjectScope before, ProjectScope after) =>
         Terms(terms, after).Except(Terms(terms, before));
 
+    public static IEnumerable<string> ChangedLimits(ProjectScope before, ProjectScope after) =>
+        after.Limits.Named().Except(before.Limits.Named()).Select(limit => $"limit on {limit.Noun}: {limit.Count:N0}");
+
     /// <summary>The changed terms and limits in one line; empty if there are none.</summary>
-    public static string Changes(ProjectTerms terms, ProjectScope before, ProjectScope after)
-    {
-        var limits = after.Limits.Named().Except(before.Limits.Named()).Select(limit => $"limit on {limit.Noun}: {limit.Count:N0}");
-        return string.Join("; ", ChangedTerms(terms, before, after).Concat(limits));
-    }
+    public static string Changes(ProjectTerms terms, ProjectScope before, ProjectScope after) =>
+        string.Join("; ", ChangedTerms(terms, before, after).Concat(ChangedLimits(before, after)));
 
     /// <inheritdoc cref="UsableCounts"/>
     public static string Counts(ProjectCounts counts, ProjectScope scope) =>

@@ -22,14 +22,14 @@ internal sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnly
     /// <summary>Whether trees may read it with this row filter, or with none for null.</summary>
     internal Func<string?, bool> AdmitsFilter { get; init; } = _ => true;
 
-    /// <summary>The job's author, for the log; empty if unknown.</summary>
-    internal string Author { get; init; } = "";
+    /// <summary>Decides on the job's asks, and knows its author and its project.</summary>
+    internal Gate Gate { get; init; } = Gate.Silent;
 
-    /// <summary>The job's purpose, for requests; empty if it has none.</summary>
-    internal string Purpose { get; init; } = "";
+    /// <inheritdoc cref="Gate.Author"/>
+    internal string Author => Gate.Author;
 
-    /// <summary>Whether the job's sums may have only two sites, which its requests then say.</summary>
-    internal bool HasTwoSites { get; init; }
+    /// <inheritdoc cref="Gate.Project"/>
+    internal ProjectGrant? Project => Gate.Project;
 
     /// <summary>Whether the job goes on without a site that is too small, which therefore declines its dry run.</summary>
     internal bool MaySettle { get; init; }
@@ -55,15 +55,6 @@ internal sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnly
     /// <summary>Whether an earlier answer may belong to a private job, whose sites a refusal must not name.</summary>
     internal Func<bool> HasPrivateJobs { get; init; } = () => false;
 
-    /// <summary>Tells the owner of a new request.</summary>
-    internal Action<OwnerRequest>? OnRequest { get; init; }
-
-    /// <summary>The job's project, or null.</summary>
-    internal Analytics.Projects.ProjectConsent? Project { get; init; }
-
-    /// <summary>Makes the job wait for a request, instead of failing; null for a job that does not wait.</summary>
-    internal Action<PendingDecision>? Await { get; init; }
-
     /// <summary>Shows the owner a line that never leaves the site.</summary>
     internal Action<string> Tell { get; init; } = _ => { };
 
@@ -74,17 +65,20 @@ internal sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnly
         {
             string? book = KeepsBook && System.IO.Path.Exists(Path) ? Book : null;
             var choice = PersonFile.Read(Path, book);
-            return choice.IsDecided || book is null ? choice : choice with { Ask = persons => PersonRequest.Submit(Approvals, persons) };
+            return choice.IsDecided || book is null ? choice : choice with { Ask = persons => PersonRequest.Submit(Gate, Place, persons) };
         }
     }
 
-    /// <summary>The requests that wait for the owner, and the decisions.</summary>
-    internal Approvals Approvals => Approvals.OfDataset(Book, OnRequest);
+    /// <summary>The node's name for data that has no path; otherwise null.</summary>
+    internal string? PlaceName { get; init; }
+
+    /// <summary>The place of the owner's decisions about this dataset.</summary>
+    internal ConsentPlace Place => ConsentPlace.OfDataset(PlaceName ?? System.IO.Path.GetFullPath(Path), Book);
 
     /// <summary>The party's earlier draws of held-out rows; null without a state folder.</summary>
     internal DrawLog? Draws { get; init; }
 
-    /// <summary>Enforces those decisions.</summary>
+    /// <summary>Asks the gate in a round.</summary>
     internal DatasetConsent Consent => new(this);
 
     /// <summary>The path of the disclosure log for this dataset or shard.</summary>

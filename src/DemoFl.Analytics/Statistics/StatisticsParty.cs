@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -52,7 +53,7 @@ internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least =
             ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
         }
 
-        source().Project?.RequireColumns(plan.Schema, plan.Fields);
+        ProjectRows.RequireColumns(source().Project, plan.Schema, plan.Fields);
         var (_, log, query) = Read(order, plan, cancellation);
         query = query with { Level = state.Protection, MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
+using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Hosting.Nodes;
@@ -15,6 +16,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -115,7 +117,7 @@ internal sealed class InstitutionCommand
         using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, _data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, RuleKey.RequireOwnRootData(values), JobFactory.Make).WithoutDefaultTestSet(values.Given.Keys);
-        Hosting.Processes.ManagedHeap.Compact();
+        ManagedHeap.Compact();
         string keys = parsed.GetValue(_keys)!.FullName;
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(_level))(builder));
@@ -236,7 +238,7 @@ internal sealed class InstitutionCommand
         RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         DiagnosticSink.Report(job.Task.Diagnostics(job));
-        DisclosureGate? gate = null;
+        AnswerGate? gate = null;
         if (hasData)
         {
             _data.RequireGiven(parsed);
@@ -244,7 +246,7 @@ internal sealed class InstitutionCommand
 
             // Without noise nothing is charged, so the disclosure log is not opened.
             var spending = new LedgerKeys(job).Cost is null ? null : source.SpendingOf(0, owner.Budget);
-            gate = new DisclosureGate(rules, record, spending);
+            gate = new AnswerGate(rules, record, spending);
         }
 
         return await new LedgerInstitution

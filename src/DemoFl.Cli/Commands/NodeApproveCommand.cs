@@ -2,6 +2,7 @@ using System.CommandLine;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
@@ -65,7 +66,7 @@ internal sealed class NodeApproveCommand
             );
         }
 
-        var found = Array.FindAll(ShownRequest.In(parsed.GetValue(_state)!.FullName, nodes), shown => ApproveCommand.IsNamed(shown, id));
+        var found = ApproveCommand.Named(ShownRequest.In(parsed.GetValue(_state)!.FullName, nodes), id);
         if (id is not null && found is [])
         {
             throw new CliException(

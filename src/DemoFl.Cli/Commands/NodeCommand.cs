@@ -11,6 +11,7 @@ using DemoFl.Node;
 using DemoFl.Node.Connections;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Standby;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 

@@ -1,11 +1,11 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Consent;
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 

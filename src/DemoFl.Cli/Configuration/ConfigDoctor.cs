@@ -7,6 +7,7 @@ using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;
 using DemoFl.Node.Connections;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Configuration;
 
@@ -191,7 +192,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             string? place = DataSettings.CodePathOf(spec) ?? Learning.Datasets.PlaceOf(spec);
             place = DataSettings.ServicePathOf(spec) is null ? place : null;
             string? folder = Path.Exists(place) ? Path.GetDirectoryName(Storage.Links.TargetOf(Path.GetFullPath(place))) : null;
-            return folder is not null && RunPlace.Unwritable(folder) is null ? folder : null;
+            return folder is not null && OptionFolder.Unwritable(folder) is null ? folder : null;
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -203,7 +204,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     private void CheckDisk(string folder, string content)
     {
         // Some file systems tell no size.
-        if (Storage.DiskSpace.Of(RunPlace.Nearest(folder)) is { Total: > 0 } space)
+        if (Storage.DiskSpace.Of(OptionFolder.Nearest(folder)) is { Total: > 0 } space)
         {
             _findings.Add(DiskChecks.Room(folder, space.Free, content));
         }

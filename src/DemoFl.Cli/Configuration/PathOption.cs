@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
+using DemoFl.Sites;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Configuration;

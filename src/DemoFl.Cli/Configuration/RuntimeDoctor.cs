@@ -1,6 +1,7 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Lab.Doctor;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Configuration;
 

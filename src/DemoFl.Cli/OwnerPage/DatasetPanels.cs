@@ -5,6 +5,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.OwnerPage;
 

@@ -84,11 +84,11 @@ internal sealed record RequestView(
     /// <summary>Identifies the owner's scope of a project, which the digest does not cover; empty if there is none.</summary>
     public string Narrowing { get; init; } = "";
 
-    public static string NarrowingOf(OwnerRequest request) => request.Narrowed is { } scope ? OwnerRequest.IdOf(scope.ToJson()) : "";
+    public static string NarrowingOf(Decision decision) => decision.Narrowed is { } scope ? Ask.IdOf(scope.ToJson()) : "";
 
     public static RequestView Of(ShownRequest shown, bool withDetails)
     {
-        var request = shown.Request;
+        var request = shown.Ask;
         var text = shown.Difference is { } difference ? RepeatedRequest.WithWhole(difference, shown.Text) : shown.Text;
         text = withDetails ? text : text with { Details = [] };
         string title = TitleOf(request);
@@ -103,7 +103,7 @@ internal sealed record RequestView(
             request.Kind,
             title,
             author,
-            request.Time,
+            shown.Decision.Time,
             shown.StateName,
             shown.Note,
             shown.TakesNote,
@@ -111,22 +111,22 @@ internal sealed record RequestView(
             questions
         )
         {
-            Narrowing = NarrowingOf(request),
+            Narrowing = NarrowingOf(shown.Decision),
         };
     }
 
-    private static string TitleOf(OwnerRequest request) =>
+    private static string TitleOf(Ask request) =>
         RequestWords.Plain(
             request.Purpose is null or "" ? request.Title : $"Purpose: \"{RequestWords.Clipped(request.Purpose, words: 30)}\""
         );
 
     /// <summary>All that an approval covers, including the unchanged questions of an amended plan.</summary>
-    private static IEnumerable<string> QuestionsOf(OwnerRequest request) =>
+    private static IEnumerable<string> QuestionsOf(Ask request) =>
         request switch
         {
-            { Kind: RequestKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
-            { Kind: RequestKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-            { Kind: RequestKind.Question or RequestKind.Filter or RequestKind.Workspace } => [request.Title],
+            { Kind: AskKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
+            { Kind: AskKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+            { Kind: AskKind.Question or AskKind.Filter or AskKind.Workspace } => [request.Title],
             { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
             _ => [],
         };

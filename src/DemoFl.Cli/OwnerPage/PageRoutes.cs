@@ -6,6 +6,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Marketplace;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using Microsoft.AspNetCore.Http;
 
 namespace DemoFl.Cli.OwnerPage;
@@ -149,7 +150,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         }
 
         bool IsAsSeen(ShownRequest seen) =>
-            seen.Digest == call.Digest && seen.StateName == call.State && RequestView.NarrowingOf(seen.Request) == call.Narrowing;
+            seen.Digest == call.Digest && seen.StateName == call.State && RequestView.NarrowingOf(seen.Decision) == call.Narrowing;
     }
 
     private ProjectRoutes ProjectsFor(string steward)
@@ -226,6 +227,6 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
             }
         }
 
-        return requests;
+        return [.. requests.DistinctBy(shown => shown.Digest)];
     }
 }

@@ -1,9 +1,9 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.OwnerPage;
 

@@ -3,6 +3,7 @@ using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -22,7 +23,7 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
     public Task ListAsync(HttpContext http)
     {
         var now = TimeProvider.System.GetUtcNow();
-        var newestFirst = projects.OrderByDescending(project => project.Shown.Request.Time);
+        var newestFirst = projects.OrderByDescending(project => project.Project.Decision.Time);
         var views = newestFirst.Select(project => ProjectView.Of(project, now) with { OpenVersions = OpenVersionsOf(project).Length });
         return http.Response.WriteAsJsonAsync([.. views.OrderByDescending(view => view.IsOpen)], Json.ProjectViewArray);
     }
@@ -35,7 +36,7 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
             ?? throw new JsonException();
 
         // A form has every term, so an old one would undo a colleague's narrowing.
-        if (Find(call.Digest) is not { } found || RequestView.NarrowingOf(found.Shown.Request) != call.Narrowing)
+        if (Find(call.Digest) is not { } found || RequestView.NarrowingOf(found.Project.Decision) != call.Narrowing)
         {
             await PageRoutes.RefuseAsync(http, StatusCodes.Status409Conflict, Changed);
             return;

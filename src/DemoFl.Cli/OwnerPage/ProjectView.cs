@@ -2,7 +2,6 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Projects;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.OwnerPage;
@@ -44,7 +43,7 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
         var (used, problem) = ReadUse(project);
         return new ProjectView(shown.Digest, project.Terms.Name, stewarded.StateAt(now), project.Terms.Scope, project.Scope)
         {
-            Narrowing = RequestView.NarrowingOf(shown.Request),
+            Narrowing = RequestView.NarrowingOf(project.Decision),
             IsOpen = project.IsOpenAt(now),
             Terms = [.. TermsOf(project)],
             Limits = [.. LimitsOf(project, used)],

@@ -1,6 +1,7 @@
 using DemoFl.Cli.Commands;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
+using DemoFl.Sites;
 using DemoFl.Storage;
 using DemoFl.Tables;
 

@@ -33,11 +33,11 @@ internal sealed record JobRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Functions { get; init; }
 
-    /// <inheritdoc cref="OwnerRequest.Guarantee"/>
+    /// <inheritdoc cref="Ask.Guarantee"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Guarantee { get; init; }
 
-    /// <inheritdoc cref="OwnerRequest.Summary"/>
+    /// <inheritdoc cref="Ask.Summary"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RequestSummary? Summary { get; init; }
 
@@ -48,7 +48,7 @@ internal sealed record JobRequest(
     [JsonIgnore]
     public string Title => Job == 0 ? "the job" : $"job {Job}";
 
-    /// <inheritdoc cref="OwnerRequest.Disclosures"/>
+    /// <inheritdoc cref="Ask.Disclosures"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Disclosures { get; init; }
 

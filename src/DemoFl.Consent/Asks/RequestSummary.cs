@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using DemoFl.Privacy;
 
 namespace DemoFl.Consent;
@@ -8,4 +9,9 @@ namespace DemoFl.Consent;
 /// <param name="Columns">The columns that are used, if the node knows them.</param>
 /// <param name="Answers">A sentence on who gets the answers; empty for the exact totals of a query.</param>
 /// <param name="Also">A remark on further details or on the limits of an approval, or empty.</param>
-internal sealed record RequestSummary(RequestFinding Worst, string Persons, string[] Columns, string Answers = "", string Also = "");
+internal sealed record RequestSummary(RequestFinding Worst, string Persons, string[] Columns, string Answers = "", string Also = "")
+{
+    /// <summary>A sentence on the difference from the last version that the owner decided on; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Changed { get; init; }
+}

@@ -55,7 +55,7 @@ internal sealed record ProjectScope(
     {
         try
         {
-            var scope = JsonSerializer.Deserialize(text, ProjectJson.Default.ProjectScope);
+            var scope = JsonSerializer.Deserialize(text, ConsentJson.Default.ProjectScope);
             return scope?.IsValid() == true ? scope : null;
         }
         catch (JsonException)
@@ -66,7 +66,7 @@ internal sealed record ProjectScope(
 
     public static string NameOf(ProjectWork work) => $"{work}".ToLowerInvariant();
 
-    public string ToJson() => JsonSerializer.Serialize(this, ProjectJson.Default.ProjectScope);
+    public string ToJson() => JsonSerializer.Serialize(this, ConsentJson.Default.ProjectScope);
 
     public bool HasEndedAt(DateTimeOffset now) => DateOnly.FromDateTime(now.UtcDateTime) > Ends;
 
@@ -84,6 +84,29 @@ internal sealed record ProjectScope(
             Workspace = Math.Min(Workspace, other.Workspace),
             KeptColumns = Math.Min(KeptColumns, other.KeptColumns),
         };
+    }
+
+    /// <summary>This proposal with the restrictions that an owner has put on an earlier one.</summary>
+    /// <param name="proposed">The earlier proposal.</param>
+    /// <param name="narrowed">Her scope within that.</param>
+    public ProjectScope NarrowedLike(ProjectScope proposed, ProjectScope narrowed)
+    {
+        var lowered = ProjectCounts.Combine(proposed.Limits, narrowed.Limits, (before, own) => own < before ? own : ProjectCounts.Most);
+        var bound = this with
+        {
+            Analysts = [.. Analysts.Except(proposed.Analysts.Except(narrowed.Analysts))],
+            Work = [.. Work.Except(proposed.Work.Except(narrowed.Work))],
+            Columns = [.. Columns.Except(proposed.Columns.Except(narrowed.Columns))],
+            Ends = OwnIfChanged(scope => scope.Ends),
+            Risk = OwnIfChanged(scope => scope.Risk),
+            FreeArguments = OwnIfChanged(scope => scope.FreeArguments),
+            Limits = lowered,
+            Workspace = OwnIfChanged(scope => scope.Workspace),
+            KeptColumns = OwnIfChanged(scope => scope.KeptColumns),
+        };
+        return Within(bound);
+
+        T OwnIfChanged<T>(Func<ProjectScope, T> term) => Equals(term(proposed), term(narrowed)) ? term(this) : term(narrowed);
     }
 
     public bool IsWithin(ProjectScope other) => Within(other).ToJson() == ToJson();

@@ -33,18 +33,18 @@ internal sealed record ProjectTerms(
 
     /// <summary>The canonical JSON.</summary>
     [JsonIgnore]
-    public string Text => JsonSerializer.Serialize(this, ProjectJson.Default.ProjectTerms);
+    public string Text => JsonSerializer.Serialize(this, ConsentJson.Default.ProjectTerms);
 
     /// <summary>The owner's request, without its details. It has the same ID at every site.</summary>
     [JsonIgnore]
-    public OwnerRequest Request => new(RequestKind.Project, Text, $"The project {Name}");
+    public Ask Request => new(AskKind.Project, Text, $"The project {Name}");
 
     /// <summary>Null unless the text is canonical, and this release understands every part of it.</summary>
     public static ProjectTerms? Find(string text)
     {
         try
         {
-            var terms = text.Length <= MaxLength ? JsonSerializer.Deserialize(text, ProjectJson.Default.ProjectTerms) : null;
+            var terms = text.Length <= MaxLength ? JsonSerializer.Deserialize(text, ConsentJson.Default.ProjectTerms) : null;
             return terms?.Text == text && terms.IsValid() ? terms : null;
         }
         catch (JsonException)
@@ -67,15 +67,3 @@ internal sealed record ProjectTerms(
         return IsName(Name) && hasSites && hasCounts && (Where is null || Schema is not null) && Scope.IsValid();
     }
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UseStringEnumConverter = true,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(ProjectScope))]
-[JsonSerializable(typeof(ProjectTerms))]
-[JsonSerializable(typeof(Dictionary<string, int>))]
-[JsonSerializable(typeof(OwnerRequest))]
-internal sealed partial class ProjectJson : JsonSerializerContext;

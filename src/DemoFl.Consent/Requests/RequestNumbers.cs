@@ -16,16 +16,8 @@ internal sealed class RequestNumbers(string state)
 
     private readonly string _path = Path.Combine(state, "request-numbers.json");
 
-    /// <summary>The key of a request of a node, a dataset or the rosters.</summary>
-    public static string KeyOf(string place, OwnerRequest request) => OwnerRequest.IdOf($"{place}\n{request.Digest}");
-
     /// <summary>The command that shows a request.</summary>
-    public string CommandFor(string place, OwnerRequest request)
-    {
-        string key = KeyOf(place, request);
-        string name = Assign([key]).TryGetValue(key, out int number) ? $"{number}" : request.Id;
-        return $"`demofl approve {name} --show --state {state}`";
-    }
+    public string CommandFor(Request request) => $"`demofl approve {request.Number?.ToString() ?? request.Lead.Ask.Id} --show --state {state}`";
 
     /// <summary>Numbers the keys that are new, and returns all numbers. If the file cannot be used, owners go by IDs.</summary>
     public Dictionary<string, int> Assign(string[] keys)
@@ -48,7 +40,7 @@ internal sealed class RequestNumbers(string state)
             }
 
             numbers = numbers.Where(entry => entry.Value > last - Capacity).ToDictionary();
-            DurableFile.Write(_path, file => JsonSerializer.Serialize(file, numbers, ProjectJson.Default.DictionaryStringInt32));
+            DurableFile.Write(_path, file => JsonSerializer.Serialize(file, numbers, ConsentJson.Default.DictionaryStringInt32));
             return numbers;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
@@ -59,7 +51,7 @@ internal sealed class RequestNumbers(string state)
 
     private Dictionary<string, int> Read() =>
         File.Exists(_path)
-            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), ProjectJson.Default.DictionaryStringInt32)
+            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), ConsentJson.Default.DictionaryStringInt32)
                 ?? throw new JsonException()
             : [];
 }

@@ -1,4 +1,5 @@
 using DemoFl.Functions;
+using DemoFl.Hosting.Remote;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.V1;
@@ -24,7 +25,7 @@ internal sealed class DriverSession : IAsyncDisposable
     private SampleFunctions _sample = new();
     private CodeEdits? _edits;
     private DrivenJob? _job;
-    private Projects.ProjectSubmission? _project;
+    private ProjectSubmission? _project;
     private Task _following = Task.CompletedTask;
 
     // The calls that were sent, and the numbers that they asked of each site. Failed ones count, as they do at a site.
@@ -58,7 +59,7 @@ internal sealed class DriverSession : IAsyncDisposable
         CancellationToken stop
     )
     {
-        var project = await Projects.ProjectSubmission.PrepareAsync(() => connect(stop), options.File, options.Set);
+        var project = await ProjectSubmission.PrepareAsync(() => connect(stop), options.File, options.Set);
         var session = new DriverSession(options with { Set = project.Set }, connect, stop) { _project = project };
         await session.StartAsync(session.AttachAsync);
         return session;

@@ -3,6 +3,7 @@ using System.Text;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Drivers;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Storage;

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting;
@@ -29,7 +30,7 @@ internal static class NewFolder
     {
         RequireFree(path);
         var target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (RunPlace.Unwritable(Path.GetDirectoryName(target)!) is { } unwritable)
+        if (OptionFolder.Unwritable(Path.GetDirectoryName(target)!) is { } unwritable)
             throw new CliException($"--out {path} cannot be used: {unwritable}");
         using var part = new PartialFolder(target);
         await fill(part.Path);

@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Runs;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting;
@@ -14,7 +15,7 @@ internal static class WholeFile
     {
         if (Directory.Exists(path)) throw new CliException($"--out {path} is a folder. Name a file in it.");
         var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
-        if (RunPlace.Unwritable(folder) is { } unwritable) throw new CliException($"--out {path} cannot be used: {unwritable}");
+        if (OptionFolder.Unwritable(folder) is { } unwritable) throw new CliException($"--out {path} cannot be used: {unwritable}");
 
         Directory.CreateDirectory(folder);
         var part = $"{path}.{Path.GetRandomFileName()}";

@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Relay.Cluster;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting;
 
@@ -49,7 +50,7 @@ internal static class ClusterHost
         RunHost.RequireSameJob(ready.Settings with { Resume = RunPlace.HoldsRun(folder) }, values);
         bool isNew = !StoredJob.HasRun(folder);
         var job = StoredJob.Make(folder, RuleKey.RequireOwnRootData(values), JobFactory.Make).WithoutDefaultTestSet(values.Given.Keys);
-        Processes.ManagedHeap.Compact();
+        ManagedHeap.Compact();
         var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level), CommandContext.Current.Clock);
         if (isNew)
         {

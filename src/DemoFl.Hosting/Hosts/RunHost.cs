@@ -4,6 +4,7 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Relay.Hosting;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting;
 
@@ -81,7 +82,7 @@ internal static class RunHost
         try
         {
             job = make();
-            Processes.ManagedHeap.Compact();
+            ManagedHeap.Compact();
             return await Server.StartAsync(settings, job, observer, ready.Logging, CommandContext.Current.Clock);
         }
         catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)

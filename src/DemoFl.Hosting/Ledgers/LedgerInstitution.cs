@@ -2,7 +2,6 @@ using System.Net;
 using System.Runtime.InteropServices;
 using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
-using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Institution.Ledgers;
@@ -11,6 +10,7 @@ using DemoFl.Learning;
 using DemoFl.Ledger;
 using DemoFl.Node.Connections;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Ledgers;

@@ -6,6 +6,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Nodes;
@@ -23,7 +24,7 @@ internal sealed partial record NodeHost
         string path = Path.Combine(Owner.Keys, $"{name}.key");
         if (!File.Exists(path))
         {
-            RunPlace.Make(Owner.Keys, "--keys");
+            OptionFolder.Make(Owner.Keys, "--keys");
         }
 
         return IdentityKey.LoadOrCreate(path);

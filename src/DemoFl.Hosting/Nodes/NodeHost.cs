@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
+using DemoFl.Consent;
 using DemoFl.Functions;
-using DemoFl.Hosting.Policies;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
@@ -10,6 +10,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Storage;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -30,39 +31,16 @@ internal sealed partial record NodeHost(
     DataSettings Data,
     ITrustPolicy Trust,
     INodeObserver Observer
-)
+) : SiteSettings(Name, Owner, Data, Trust)
 {
-    /// <summary>The number of parties. They share the connections, and only the first can lead.</summary>
-    public int Count { get; init; } = 1;
-
-    /// <summary>In a local run: the parties after the first, with their names and trainers. <see cref="Count"/> includes them.</summary>
+    /// <summary>In a local run: the parties after the first, with their names and trainers. <see cref="SiteSettings.Count"/> includes them.</summary>
     public IReadOnlyList<LocalParty> Beside { get; init; } = [];
     public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
     public ServerTrust? TlsAuthority { get; init; }
     public bool Insecure { get; init; }
     public string Token { get; init; } = "";
-
-    /// <summary>The least protection that the options demand of secure aggregation, before the policy applies.</summary>
-    public NodePolicy Floors { get; init; } = new();
-
-    /// <summary>The tasks that the options allow by name, besides those of the policy.</summary>
-    public IReadOnlyList<string> Allowed { get; init; } = [];
-    public int MinRows { get; init; } = SmallestCount.Usual;
-
-    /// <summary>Whether answers enter a disclosure log. False if one person owns all parties' data.</summary>
-    public bool KeepsBook { get; init; } = true;
-
-    /// <summary>Whether the parties wait for the next job when one has ended.</summary>
-    public bool Stays { get; init; }
-
     /// <summary>Whether a node that does not stay also waits for its server without a limit.</summary>
     public bool KeepsTrying { get; init; }
-
-    /// <summary>Whether each job waits for the owner's approval.</summary>
-    public bool RequiresApproval { get; init; }
-
-    /// <summary>Whether the parties save the final model of each job.</summary>
-    public bool KeepsModels { get; init; }
     public bool IsRepeatable { get; init; }
     public Learning.DitherSource Dither { get; init; }
     public IPEndPoint? Metrics { get; init; }
@@ -70,17 +48,6 @@ internal sealed partial record NodeHost(
 
     /// <summary>The trainers that are objects of this process, by party. They take the place of the addresses.</summary>
     public IReadOnlyDictionary<string, Node.Trainers.IInProcessTrainer>? OwnTrainers { get; init; }
-
-    /// <summary>Makes a C# party's functions for a job without code, from the job's table, which is null without a schema.</summary>
-    public Func<TableValue?, ISiteFunctions>? OwnFunctions { get; init; }
-
-    /// <summary>The marks of the <see cref="OwnFunctions"/>.</summary>
-    public IReadOnlyList<MarkedFunction>? OwnMarks { get; init; }
-
-    /// <summary>
-    /// Set if the node's user owns the job, so that site functions need no approval. It receives the lines of their output and faults.
-    /// </summary>
-    public Action<string>? Rehearsal { get; init; }
 
     /// <summary>False in another program, which exports the meters and traces itself.</summary>
     public bool ExportsTelemetry { get; init; } = true;
@@ -91,14 +58,8 @@ internal sealed partial record NodeHost(
     /// <summary>Receives the readiness probe, which gives the reason why a party is at no server, or null.</summary>
     public Action<Func<string?>> Probe { get; init; } = _ => { };
 
-    /// <summary>Times the wait for a server or a trainer; the system's if null.</summary>
-    public TimeProvider? Clock { get; init; }
-
     /// <summary>Receives refusals and news. Warnings go to the <see cref="DiagnosticSink"/>.</summary>
     public TextWriter Messages { get; init; } = CommandContext.Current.Error;
-
-    /// <summary>Receives the line with which a party that stays ends a job; null for <see cref="Messages"/>.</summary>
-    public Action<string>? RunEnded { get; init; }
 
     /// <summary>Called once all input has been validated.</summary>
     public Action Started { get; init; } = () => { };
@@ -106,28 +67,8 @@ internal sealed partial record NodeHost(
     /// <summary>Starts the owner's page, which lasts as long as the parties; null for none.</summary>
     public Func<RunningNode, Task<IAsyncDisposable>>? OpenPage { get; init; }
 
-    /// <summary>Called with the party's name and the file.</summary>
-    public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
-
-    /// <summary>The floors under the present policy.</summary>
-    public NodePolicy FloorsNow => Owner.Applied(Floors) with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
-
-    /// <summary>Null if one person owns all parties' data.</summary>
-    public ConsentNotices? Notices
-    {
-        get
-        {
-            if (!KeepsBook)
-            {
-                return null;
-            }
-
-            return new ConsentNotices(Owner, NameOf(0), Allowed) { ApprovesJobs = RequiresApproval };
-        }
-    }
-
-    /// <summary>The owner's pause and left jobs. Null if the node runs one job and has no owner of its own, as in a local run.</summary>
-    public NodeControls? Controls => Stays || KeepsBook || RequiresApproval || OpenPage is not null ? new(Owner.State, Name) : null;
+    public override NodeControls? Controls =>
+        Stays || KeepsBook || RequiresApproval || OpenPage is not null ? new(Owner.State, Name) : null;
 
     private IEnumerable<string> PartyNames => Enumerable.Range(0, Count).Select(NameOf);
 
@@ -136,7 +77,7 @@ internal sealed partial record NodeHost(
 
     private bool WaitsForever => Stays || KeepsTrying;
 
-    public string NameOf(int party)
+    public override string NameOf(int party)
     {
         if (Count > 1 && Beside.Count == 0)
         {
@@ -174,7 +115,7 @@ internal sealed partial record NodeHost(
         {
             using var claim = await JobCode.RuntimeClaim.TakeAsync([Data.Code, .. Data.Runtimes], Owner.State);
             JobCode.CodeScratch.RemoveLeftovers(Owner.State);
-            await using var sweep = new Projects.WorkspaceSweep(Owner.State, Clock ?? TimeProvider.System).Start();
+            await using var sweep = new WorkspaceSweep(Owner.State, Clock ?? TimeProvider.System).Start();
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var shared = new SharedByParties(connections, group, incarnation, datasets)
             {
@@ -222,10 +163,7 @@ internal sealed partial record NodeHost(
         }
     }
 
-    /// <summary>
-    /// Whether an <see cref="ApprovalPlace"/> of this name concerns this process. Other nodes may share the state folder.
-    /// </summary>
-    public bool Owns(string place)
+    public override bool Owns(string place)
     {
         if (place == Name || PartyNames.Contains(place))
         {
@@ -241,8 +179,7 @@ internal sealed partial record NodeHost(
         return Data.CodePaths.Contains(place) || place == Path.Combine(Owner.State, RosterStore.FolderName);
     }
 
-    /// <summary>Writes a message that may quote the server.</summary>
-    public void Tell(string message)
+    public override void Tell(string message)
     {
         var lines = message.Split('\n').Select(TextTable.Printable);
         Messages.WriteLine(string.Join('\n', lines));

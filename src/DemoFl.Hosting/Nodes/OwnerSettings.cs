@@ -1,5 +1,5 @@
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Nodes;
 

@@ -2,6 +2,7 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -85,8 +86,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             return true;
         }
 
-        var request = new OwnerRequest(
-            RequestKind.Roster,
+        var request = new Ask(
+            AskKind.Roster,
             roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)],
             roster.ToString()
         )
@@ -96,14 +97,7 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             Summary = SummaryOf(approved, roster),
             Details = [.. additions, .. Removals(approved, roster).Select(r => $"removes {r}, which applies already")],
         };
-        var approvals = new ApprovalPlaces(owner.State).OfRosters(Announce);
-        return (approvals.StateOf(request.Id) ?? approvals.Submit(request)) == RequestState.Approved;
-    }
-
-    private void Announce(OwnerRequest request)
-    {
-        string command = new RequestNumbers(owner.State).CommandFor(new ApprovalPlaces(owner.State).RosterFolder, request);
-        tell($"The new members of {request.Title} wait for your approval. Review it with {command}.");
-        owner.Notifier?.Call(request.Id, request.Kind, request.Title, request.Author, table: null);
+        var gate = owner.Notifier?.GateOfNode ?? Gate.Silent;
+        return gate.Decide(new Section(new ApprovalPlaces(owner.State).Rosters, request)).Blocking is null;
     }
 }

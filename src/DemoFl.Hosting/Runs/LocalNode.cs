@@ -3,6 +3,7 @@ using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Runs;

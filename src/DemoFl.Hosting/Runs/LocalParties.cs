@@ -4,6 +4,7 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Runs;
 

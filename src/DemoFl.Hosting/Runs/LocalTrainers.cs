@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Runs;

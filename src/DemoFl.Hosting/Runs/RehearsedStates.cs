@@ -3,6 +3,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Runs;

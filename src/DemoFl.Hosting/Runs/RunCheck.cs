@@ -6,6 +6,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -118,7 +119,7 @@ internal sealed class RunCheck
             AddWrong(problem);
         }
 
-        if (report is not null && RunPlace.Unwritable(Path.GetDirectoryName(report)!) is { } unwritable)
+        if (report is not null && OptionFolder.Unwritable(Path.GetDirectoryName(report)!) is { } unwritable)
         {
             AddWrong($"--report {report} cannot be used: {unwritable}");
         }

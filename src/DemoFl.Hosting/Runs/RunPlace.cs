@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Jobs;
 using DemoFl.Ledger;
+using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -25,7 +26,7 @@ internal static class RunPlace
             return [$"The folder {folder} already holds a run. Continue it with --resume, or name another folder."];
         }
 
-        if (Unwritable(folder) is { } unwritable)
+        if (OptionFolder.Unwritable(folder) is { } unwritable)
         {
             return [$"--folder {folder} cannot be used: {unwritable}"];
         }
@@ -33,60 +34,15 @@ internal static class RunPlace
         return resume ? [.. InUse(journal), .. Changes(folder, job)] : [];
     }
 
-    /// <summary>Makes a folder that an option names.</summary>
-    /// <exception cref="CliException">Nothing can be written there.</exception>
-    public static void Make(string folder, string option)
-    {
-        if (Unwritable(folder) is { } unwritable)
-        {
-            throw new CliException($"{option} {folder} cannot be used: {unwritable}");
-        }
-
-        Directory.CreateDirectory(folder);
-    }
-
     /// <summary>Makes a server's or an institution's <c>--folder</c>, private to its user.</summary>
-    /// <inheritdoc cref="Make" path="/exception"/>
+    /// <inheritdoc cref="OptionFolder.Make" path="/exception"/>
     public static void MakePrivate(string folder)
     {
-        Make(folder, "--folder");
+        OptionFolder.Make(folder, "--folder");
         PrivateFolder.Create(folder);
     }
 
-    /// <summary>Why files cannot be made in a folder, which need not be there yet, and what to do; null when they can.</summary>
-    public static string? Unwritable(string folder)
-    {
-        string place = Nearest(folder);
-        if (File.Exists(place))
-        {
-            return $"{place} is a file. Name a folder.";
-        }
-
-        try
-        {
-            using var probe = new FileStream(
-                Path.Combine(place, Path.GetRandomFileName()), FileMode.CreateNew, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return $"nothing can be written in {place}, {MachineFailure.Reason(e)}. Name a folder that can be written.";
-        }
-    }
-
-    public static long FreeBytes(string folder) => new DriveInfo(Nearest(folder)).AvailableFreeSpace;
-
-    /// <summary>The folder itself, or the nearest above it that is there.</summary>
-    public static string Nearest(string folder)
-    {
-        string? place = Path.GetFullPath(folder);
-        while (place is not null && !Path.Exists(place))
-        {
-            place = Path.GetDirectoryName(place);
-        }
-
-        return place ?? throw new DirectoryNotFoundException($"There is nothing above {folder}.");
-    }
+    public static long FreeBytes(string folder) => new DriveInfo(OptionFolder.Nearest(folder)).AvailableFreeSpace;
 
     /// <summary>A server holds this file as long as it runs.</summary>
     private static IEnumerable<string> InUse(string journal)

@@ -35,7 +35,7 @@ internal sealed class DataService
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     /// <summary>Stands for the data in approvals, and for a job's duration. A new password leaves it as it is.</summary>
-    public string Id => OwnerRequest.IdOf($"{Address}\n{Database}\n{User}\n{Password is null}");
+    public string Id => Ask.IdOf($"{Address}\n{Database}\n{User}\n{Password is null}");
 
     /// <summary>A text of the code's without the password, which a driver's error may quote, also within a URL.</summary>
     public string Redact(string text)

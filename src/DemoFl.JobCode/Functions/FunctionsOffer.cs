@@ -95,7 +95,7 @@ internal sealed class FunctionsOffer(JobOffer offer, FunctionsRequest request, s
     /// Names the job's counts. An announcement with another ID also has another digest, so a server cannot get new counts without a new
     /// approval.
     /// </summary>
-    public static string IdOf(JobOffer job) => OwnerRequest.IdOf($"{job.Run}\n{job.Dataset}\n{job.Terms.CodeSha256}\n{job.Terms.Plan}");
+    public static string IdOf(JobOffer job) => Ask.IdOf($"{job.Run}\n{job.Dataset}\n{job.Terms.CodeSha256}\n{job.Terms.Plan}");
 
     /// <summary>The parent of the open jobs' <see cref="Results"/>.</summary>
     public static string ResultsOf(string state, string site) => Path.Combine(CallLog.FolderOf(state, site), OpenFolder);

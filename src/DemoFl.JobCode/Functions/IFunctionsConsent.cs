@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Protocol;
 
 namespace DemoFl.JobCode;
@@ -8,7 +9,7 @@ internal interface IFunctionsConsent
     CodePermit Permit { get; }
 
     /// <summary>The job's project, or null.</summary>
-    Analytics.Projects.ProjectConsent? Project { get; }
+    ProjectGrant? Project { get; }
 
     /// <summary>The keys of the findings in the job's request.</summary>
     string[] Disclosures { get; }

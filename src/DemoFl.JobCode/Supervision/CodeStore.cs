@@ -17,12 +17,13 @@ internal sealed record CodeStore(string State, string Data)
     private const string Root = "job-code";
     private const string DataName = "dataset";
 
-    /// <summary>Called when a request begins to wait for the owner.</summary>
-    public Action<OwnerRequest>? Arrived { get; init; }
+    public ConsentPlace Place => new(Data, Path.GetFullPath(Path.Combine(Folder, "requests")));
 
-    public Approvals Approvals => Approvals.OfCode(Folder, Arrived);
+    private IEnumerable<Decision> Decisions => Gate.Decisions(Place, AskKind.Code);
 
-    private string Folder => Path.Combine(State, Root, OwnerRequest.IdOf(Data));
+    private IEnumerable<Decision> Approved => Decisions.Where(decision => decision.State == RequestState.Approved);
+
+    private string Folder => Path.Combine(State, Root, Ask.IdOf(Data));
 
     private string Versions => Path.Combine(Folder, "versions");
 
@@ -38,19 +39,15 @@ internal sealed record CodeStore(string State, string Data)
     /// <summary>The folders of a node's jobs, with the most recently used first.</summary>
     public IEnumerable<string> JobFolders(string node) => FoldersIn(JobsOf(node)).OrderByDescending(Directory.GetLastWriteTimeUtc);
 
-    /// <summary>Whether the owner has approved exactly this code, under terms that cover the request.</summary>
-    public bool Approves(OwnerRequest request) =>
-        Approvals.Find(request) is { State: RequestState.Approved } stored && stored.Terms == request.Terms && stored.Covers(request);
-
     /// <summary>Whether the owner approves the code of this hash, under any terms.</summary>
-    public bool ApprovesAny(string hash) => Approvals.All.Any(request => request.State == RequestState.Approved && HashOf(request) == hash);
+    public bool ApprovesAny(string hash) => Approved.Any(decision => HashOf(decision.Ask) == hash);
 
     /// <summary>Stores a version for its review, and deletes those whose requests have lapsed.</summary>
     public void Keep(CodeArchive code)
     {
         PrivateFolder.Create(Folder);
         Directory.CreateDirectory(Versions);
-        var requested = Approvals.All.Select(HashOf).Append(code.Hash).Select(hash => Path.Combine(Versions, hash));
+        var requested = Decisions.Select(decision => HashOf(decision.Ask)).Append(code.Hash).Select(hash => Path.Combine(Versions, hash));
         foreach (string lapsed in Directory.GetFiles(Versions).Except(requested).Where(file => !Path.HasExtension(file)))
         {
             File.Delete(lapsed);
@@ -61,7 +58,7 @@ internal sealed record CodeStore(string State, string Data)
     }
 
     /// <summary>The code of a request; null if its copy is missing or has changed.</summary>
-    public CodeArchive? Find(OwnerRequest request)
+    public CodeArchive? Find(Ask request)
     {
         try
         {
@@ -75,20 +72,18 @@ internal sealed record CodeStore(string State, string Data)
     }
 
     /// <summary>Whether a person has been shown the request's files.</summary>
-    public bool WasShown(OwnerRequest request) => File.Exists(MarkOf(request));
+    public bool WasShown(Ask request) => File.Exists(MarkOf(request));
 
-    public void MarkShown(OwnerRequest request) => DurableFile.WriteShared(MarkOf(request), _ => { });
+    public void MarkShown(Ask request) => DurableFile.WriteShared(MarkOf(request), _ => { });
 
-    /// <summary>The newest approved version that preceded a request, or null.</summary>
-    public CodeArchive? ApprovedBefore(OwnerRequest request) =>
-        Approvals.All.LastOrDefault(other => other.State == RequestState.Approved && other.Time < request.Time) is { } approved
-            ? Find(approved)
-            : null;
+    /// <summary>The newest approved version that was asked for before a time, or null.</summary>
+    public CodeArchive? ApprovedBefore(DateTimeOffset time) =>
+        Approved.LastOrDefault(other => other.Time < time) is { } approved ? Find(approved.Ask) : null;
 
     /// <summary>The kind of isolation may follow the hash.</summary>
-    private static string HashOf(OwnerRequest request) => request.Terms.Split('-')[0];
+    private static string HashOf(Ask request) => request.Terms.Split('-')[0];
 
-    private string MarkOf(OwnerRequest request) => Path.Combine(Versions, $"{request.Terms}.shown");
+    private string MarkOf(Ask request) => Path.Combine(Versions, $"{request.Terms}.shown");
 
     private static string[] FoldersIn(string folder) => Directory.Exists(folder) ? Directory.GetDirectories(folder) : [];
 }

@@ -10,7 +10,7 @@ namespace DemoFl.JobCode;
 /// <param name="Store">The dataset's approvals and folders.</param>
 /// <param name="Request">The request that the owner has to approve.</param>
 /// <param name="Folder">The job's folder in that store.</param>
-internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, OwnerRequest Request, CodeJobFolder Folder)
+internal sealed record TrainingTerms(string Node, CodeArchive Code, CodeStore Store, Ask Request, CodeJobFolder Folder)
 {
     /// <summary>Throws if the job's table needs an approval because of other answers since the code started; null without one.</summary>
     public Action? CompareTable { get; init; }

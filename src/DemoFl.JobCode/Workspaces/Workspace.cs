@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -12,7 +13,7 @@ namespace DemoFl.JobCode;
 /// <param name="folder">The stored workspace.</param>
 /// <param name="project">The owner's approval of the project.</param>
 /// <param name="digest">Computes the digest of the dataset as it is now.</param>
-internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, Func<string> digest)
+internal sealed class Workspace(WorkspaceFolder folder, ProjectGrant project, Func<string> digest)
 {
     public const string Blocked =
         "the project's workspace is blocked, because the data has changed or the approval of code that wrote there is withdrawn; "
@@ -20,7 +21,7 @@ internal sealed class Workspace(WorkspaceFolder folder, ProjectConsent project, 
 
     public WorkspaceFolder Folder => folder;
 
-    public ProjectConsent Project => project;
+    public ProjectGrant Project => project;
 
     private string Book => Path.GetFullPath(project.Place.Book);
 

@@ -11,7 +11,7 @@ namespace DemoFl.JobCode;
 internal sealed record WorkspaceBlock(WorkspaceRecord Record, string? NewData, WorkspaceWriter[] Revoked)
 {
     /// <summary>The request whose approval accepts the workspace. It covers no later block.</summary>
-    public OwnerRequest RequestIn(ProjectConsent project)
+    public Ask RequestIn(ProjectGrant project)
     {
         List<string> causes = [];
         if (NewData is not null)
@@ -28,9 +28,9 @@ internal sealed record WorkspaceBlock(WorkspaceRecord Record, string? NewData, W
         string name = project.Terms.Name;
         string advice = $"If in doubt, empty it with `demofl node project {name} --empty-workspace`, or on your page.";
         var finding = new RequestFinding(Risk.High, string.Join(' ', causes), advice);
-        return new OwnerRequest(RequestKind.Workspace, $"project: {project.Id}\n", $"The workspace of {name}")
+        return new Ask(AskKind.Workspace, $"project: {project.Id}\n", $"The workspace of {name}")
         {
-            Version = OwnerRequest.IdOf($"{Record.Id}\n{Record.Acceptances}\n{NewData}\n{string.Join(' ', Revoked.Select(w => w.Code))}"),
+            Version = Ask.IdOf($"{Record.Id}\n{Record.Acceptances}\n{NewData}\n{string.Join(' ', Revoked.Select(w => w.Code))}"),
             Purpose = project.Terms.Purpose,
             Summary = new RequestSummary(finding, "Any person whom the project's code has read", Columns: [])
             {

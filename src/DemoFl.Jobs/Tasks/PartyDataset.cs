@@ -1,6 +1,7 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs;
@@ -12,14 +13,11 @@ namespace DemoFl.Jobs;
 /// <param name="KeepsBook">Whether the disclosure log is kept.</param>
 internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, Func<OwnerTableSource> Source, int MinRows, bool KeepsBook)
 {
-    /// <summary>The job's author; empty if unknown.</summary>
-    public string Author { get; init; } = "";
+    /// <summary>The job's gate; null to keep the dataset's own.</summary>
+    public Gate? Gate { get; init; }
 
-    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
-    public string Purpose { get; init; } = "";
-
-    /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
-    public bool HasTwoSites { get; init; }
+    /// <inheritdoc cref="Gate.Project"/>
+    public ProjectGrant? Project => Gate?.Project;
 
     /// <inheritdoc cref="OwnerTableSource.MaySettle"/>
     public bool MaySettle { get; init; }
@@ -33,28 +31,20 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
     public OwnerTableSource LoggedSource()
     {
-        var table = Source() with
+        var table = Source();
+        table = table with
         {
-            Author = Author,
-            Purpose = Purpose,
-            HasTwoSites = HasTwoSites,
+            Gate = Gate ?? table.Gate,
             MaySettle = MaySettle,
             KeepsBook = KeepsBook,
             IsOwnJob = IsOwnJob,
             NameOfSite = NameOfSite,
             HasPrivateJobs = HasPrivateJobs,
-            Await = Await,
         };
 
         // A plan announces all its columns, and its rating also reads those of earlier answers, which the project may lack.
-        return Project is null || Plan is not null ? table with { Project = Project } : Project.Confine(table);
+        return Project is null || Plan is not null ? table : ProjectRows.Confine(table);
     }
-
-    /// <inheritdoc cref="OwnerTableSource.Project"/>
-    public ProjectConsent? Project { get; init; }
-
-    /// <inheritdoc cref="OwnerTableSource.Await"/>
-    public Action<PendingDecision>? Await { get; init; }
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }
@@ -85,14 +75,11 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         return new OwnerTableSource(Owner.Data, (schema, fields) => Source().Open(schema, fields))
         {
             FindBook = Owner.Book,
-            OnRequest = Owner.OnRequest,
+            PlaceName = Owner.Name,
+            Gate = Owner.Gate,
             IsAudited = IsAudited,
-            HasTwoSites = HasTwoSites,
-            Author = Author,
-            Purpose = Purpose,
             NameOfSite = NameOfSite,
             HasPrivateJobs = HasPrivateJobs,
-            Await = Await,
         };
     }
 

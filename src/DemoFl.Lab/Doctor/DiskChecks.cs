@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using DemoFl.Hosting.Runs;
+using DemoFl.Sites;
 
 namespace DemoFl.Lab.Doctor;
 
@@ -32,7 +33,7 @@ internal static class DiskChecks
     /// <summary>Writes through to the disk as a journal does.</summary>
     public static Finding Sync(string folder)
     {
-        if (RunPlace.Unwritable(folder) is { } unwritable)
+        if (OptionFolder.Unwritable(folder) is { } unwritable)
         {
             return Finding.Fail("fsync", unwritable, "change its permissions, or name another folder by --folder.");
         }

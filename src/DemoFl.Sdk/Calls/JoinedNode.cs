@@ -2,6 +2,7 @@ using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Sdk;
 

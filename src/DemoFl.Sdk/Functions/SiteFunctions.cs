@@ -2,6 +2,7 @@ using System.Globalization;
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Sites;
 
 namespace DemoFl.Sdk;
 

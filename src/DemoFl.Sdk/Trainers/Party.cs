@@ -1,5 +1,6 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
+using DemoFl.Sites;
 
 namespace DemoFl.Sdk;
 

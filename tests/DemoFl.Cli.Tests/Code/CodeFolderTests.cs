@@ -1,6 +1,6 @@
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
+using DemoFl.Sites;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 

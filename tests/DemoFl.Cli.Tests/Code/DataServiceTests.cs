@@ -4,7 +4,6 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Consent;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -13,6 +12,7 @@ using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Code;
@@ -88,7 +88,7 @@ public sealed class DataServiceTests : CodeFolderTests
         Assert.False(approved.Covers(RequestFor($"{Address}user: admin")));
         Assert.False(CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings()).Covers(approved));
 
-        OwnerRequest RequestFor(string text) =>
+        Ask RequestFor(string text) =>
             CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings { Service = ServiceFile.Read(Write("service.yaml", text)) });
     }
 
@@ -99,16 +99,16 @@ public sealed class DataServiceTests : CodeFolderTests
     {
         var functions = OfferOf(hasSchema: false);
         var offer = work == "functions" ? functions : functions with { Terms = functions.Terms with { Subject = null, Plan = "" } };
-        var approvals = new ApprovalPlaces(Folder["state"]).OfJobs("north");
+        var approvals = ConsentPlace.OfJobs(Folder["state"], "north").Approvals;
         approvals.Decide(await AskAsync("reader"), RequestState.Approved);
 
         var again = await AskAsync("reader");
         var asAdmin = await AskAsync("admin");
 
         Assert.Equal([RequestState.Approved, RequestState.Pending], [again.State, asAdmin.State]);
-        Assert.Contains(asAdmin.Job!.Reveals, line => line.Contains("as admin", StringComparison.Ordinal));
+        Assert.Contains(asAdmin.Ask.Job!.Reveals, line => line.Contains("as admin", StringComparison.Ordinal));
 
-        async Task<OwnerRequest> AskAsync(string user)
+        async Task<Decision> AskAsync(string user)
         {
             using var owner = new DataOwner(null, Folder["state"]);
             var data = DataOf($"{Address}user: {user}", new CodeSettings { Python = "python3" });
@@ -117,7 +117,7 @@ public sealed class DataServiceTests : CodeFolderTests
             Action join =
                 work == "functions"
                     ? ((FunctionsJob)jobs.Open(offer, () => null)!).Consent.RequireToJoin
-                    : () => ConsentAt(host, "north").Require(offer, TrainerDataset.View(minRows: 1, keepsBook: true), () => null);
+                    : () => ConsentAt(host, "north").Require(offer, TrainerDataset.View(minRows: 1, keepsBook: true), null, () => null);
             if (Record.Exception(join) is UnreadTableException unread)
             {
                 unread.Work!(CancellationToken.None);
@@ -142,7 +142,7 @@ public sealed class DataServiceTests : CodeFolderTests
     public void ProjectRequest_FirstScreen_SaysWhetherEachJobStillWaits(bool asks)
     {
         var service = ServiceFile.Read(Write("service.yaml", $"{Address}ask-each-job: {asks}"));
-        var project = CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings()) with { Kind = RequestKind.Project };
+        var project = CodeRequest.Of(Pack(""), new V1.JobBrief(), new CodeSettings()) with { Kind = AskKind.Project };
 
         string also = ServiceReview.AddTo(project, service).Summary!.Also;
 
@@ -195,7 +195,7 @@ public sealed class DataServiceTests : CodeFolderTests
         service.Listen();
         var answering = await CheckAsync();
 
-        Assert.Equal((Verdict.Fail, Verdict.Ok), (silent.Verdict, answering.Verdict));
+        Assert.Equal((Lab.Doctor.Verdict.Fail, Lab.Doctor.Verdict.Ok), (silent.Verdict, answering.Verdict));
         Assert.Contains("does not answer", silent.Detail, StringComparison.Ordinal);
 
         async Task<Finding> CheckAsync() => (await new ConfigDoctor(default).CheckFileAsync(config)).Single(found => found.Name == "data");

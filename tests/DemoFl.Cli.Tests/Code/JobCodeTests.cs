@@ -6,6 +6,7 @@ using DemoFl.JobCode;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Code;
@@ -229,7 +230,8 @@ public sealed class JobCodeTests : CodeFolderTests
 
         Assert.Throws<NodeRefusedException>(() => runs.Open(offer with { Code = Pack("#2").Bytes }, () => null));
         var run = (CodeRun)runs.Open(offer, () => null)!;
-        Assert.Throws<NodeRefusedException>(() => ConsentAt(host, "alice").RequireCode(run));
+        var ofCode = new JobCodeAsk(run.Terms.Store, run.Terms.Code, run.Terms.Request);
+        Assert.Throws<NodeRefusedException>(() => ConsentAt(host, "alice").RequireJob(offer, ofJob: null, ofCode));
         await ApproveCommand.Create().RefusesAsync([run.Terms.Request.Id, "--state", Folder["state"]], ExitCode.Usage, "Read it first");
         Approve(Requests[0]);
         run.Permit.Require();

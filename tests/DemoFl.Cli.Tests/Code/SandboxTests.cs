@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -6,6 +6,7 @@ using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -68,8 +69,8 @@ public sealed class SupervisionTests : CodeFolderTests
         switch (ending)
         {
             case Ending.CodeRevoked or Ending.JobRevoked:
-                var kind = ending == Ending.CodeRevoked ? RequestKind.Code : RequestKind.Job;
-                Requests.Single(request => request.Request.Kind == kind).Revoke();
+                var kind = ending == Ending.CodeRevoked ? AskKind.Code : AskKind.Job;
+                Requests.Single(request => request.Ask.Kind == kind).Revoke();
                 break;
             case Ending.JobEnded:
                 party.Close((_, number) => number == offer.Brief.Number);
@@ -106,7 +107,7 @@ public sealed class SupervisionTests : CodeFolderTests
             var hold = Record.Exception(() => party.RequireApproval(offer));
             Assert.True(hold is null or NodeRefusedException or UnreadTableException, $"{hold}");
             (hold as UnreadTableException)?.Work!(default);
-            foreach (var request in Requests.Where(request => request.Request.State == RequestState.Pending))
+            foreach (var request in Requests.Where(request => request.Decision.State == RequestState.Pending))
             {
                 CodeReview.Of(request);
                 request.Approve();

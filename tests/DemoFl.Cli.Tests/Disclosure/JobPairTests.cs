@@ -95,9 +95,9 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Assert.False(await consortium.RunAsync(JobKind.Functions, Three, ChangeAndApprove));
         Assert.Single(consortium.Answered);
 
-        bool ChangeAndApprove(OwnerRequest request)
+        bool ChangeAndApprove(Ask request)
         {
-            if (request.Kind == RequestKind.Job)
+            if (request.Kind == AskKind.Job)
             {
                 consortium.ChangeRows(1);
             }
@@ -117,9 +117,9 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Assert.Contains("needs a further approval", consortium.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("persons", consortium.Reason, StringComparison.Ordinal);
 
-        bool ChangeAndApprove(OwnerRequest request)
+        bool ChangeAndApprove(Ask request)
         {
-            consortium.ChangeRows(request.Kind == RequestKind.Job ? 1 : 0);
+            consortium.ChangeRows(request.Kind == AskKind.Job ? 1 : 0);
             return true;
         }
     }
@@ -192,7 +192,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(first), Four, _ => true));
         Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(first), Three, _ => true));
 
-        Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(second), Three, request => request.Kind != RequestKind.Question));
+        Assert.True(await consortium.RunAsync(Enum.Parse<JobKind>(second), Three, request => request.Kind != AskKind.Question));
     }
 
     /// <summary>North approves a job, which then waits for the absent owner while another job is answered.</summary>
@@ -207,7 +207,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         var approved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         const string Purpose = "The job that waits";
         bool isLate = false;
-        OwnerRequest? again = null;
+        Ask? again = null;
         consortium.Absent = absent;
         var waiting = consortium.RunAsync(kind, sites, Approves, $"purpose={Purpose}");
         await Task.WhenAny(approved.Task, waiting);
@@ -224,7 +224,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Assert.Equal(Purpose, again?.Purpose);
         Assert.Equal(answered, consortium.Answered.Length);
 
-        bool Approves(OwnerRequest request)
+        bool Approves(Ask request)
         {
             approved.TrySetResult();
             again = isLate ? request : null;
@@ -235,16 +235,16 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
     private static int NumberIn(string variable, int usual) =>
         Environment.GetEnvironmentVariable(variable) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
-    private static bool TellsOfRows(OwnerRequest request) =>
+    private static bool TellsOfRows(Ask request) =>
         request.Summary!.Worst.Risk == Risk.High && Says(request, @"differs? (in|by) (fewer|as few)|changed in as few|expose a few");
 
-    internal static bool TellsOfSites(OwnerRequest request) =>
+    internal static bool TellsOfSites(Ask request) =>
         request.Summary!.Worst.Risk >= Risk.Medium && Says(request, "sites differ from an earlier|site that has joined or left");
 
-    private static bool Says(OwnerRequest request, string pattern)
+    private static bool Says(Ask request, string pattern)
     {
         string[] screen = [request.Summary!.Worst.Text, request.Summary.Also];
-        string[] rule = request.Kind == RequestKind.Question ? request.Details : [];
+        string[] rule = request.Kind == AskKind.Question ? request.Details : [];
         return screen.Concat(rule).Any(text => Regex.IsMatch(text, pattern));
     }
 
@@ -286,7 +286,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         }
 
         int answered = consortium.Answered.Length;
-        Func<OwnerRequest, bool> tells = isOfRows ? TellsOfRows : TellsOfSites;
+        Func<Ask, bool> tells = isOfRows ? TellsOfRows : TellsOfSites;
         bool followsAdvice = seed % 3 == 0;
         bool isTold = false;
         bool hasResult = await consortium.RunAsync(second, after, Approves);
@@ -309,7 +309,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         hasResult = hasResult || await consortium.RunAsync(second, after, _ => true);
         return hasResult ? await RepeatAsync(consortium, second, after) : $"it fails after the approval: {consortium.Reason}";
 
-        bool Approves(OwnerRequest request)
+        bool Approves(Ask request)
         {
             isTold |= tells(request);
             return followsAdvice || !tells(request);
@@ -323,9 +323,9 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         bool hasResult = await consortium.RunAsync(kind, sites, Approves);
         return hasResult && finding is null ? null : $"has a needless request or fails: {finding ?? consortium.Reason}";
 
-        bool Approves(OwnerRequest request)
+        bool Approves(Ask request)
         {
-            if (request.Kind is RequestKind.Question or RequestKind.Sites || TellsOfRows(request) || TellsOfSites(request))
+            if (request.Kind is AskKind.Question or AskKind.Sites || TellsOfRows(request) || TellsOfSites(request))
             {
                 finding = $"{request.Summary!.Worst.Text} {request.Summary.Also} {request.Details.FirstOrDefault()}";
             }

@@ -1,10 +1,10 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing.Replicated;
+using DemoFl.Sites;
 using DemoFl.Tables;
 using Job = DemoFl.Relay.Job;
 using Member = DemoFl.Tests.Member;

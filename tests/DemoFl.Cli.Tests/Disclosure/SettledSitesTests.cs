@@ -59,7 +59,7 @@ public sealed class SettledSitesTests : FolderTests
         Assert.True(isAsked, consortium.Reason);
         Assert.All(consortium.Answered, answered => Assert.Equal(4, answered.Sites.Length));
 
-        bool UnlessAboutSites(OwnerRequest request)
+        bool UnlessAboutSites(Ask request)
         {
             isAsked |= IsAboutSites(request);
             return !IsAboutSites(request);
@@ -138,7 +138,7 @@ public sealed class SettledSitesTests : FolderTests
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
 
-    private static bool IsAboutSites(OwnerRequest request) => request.Kind == RequestKind.Sites || JobPairTests.TellsOfSites(request);
+    private static bool IsAboutSites(Ask request) => request.Kind == AskKind.Sites || JobPairTests.TellsOfSites(request);
 
     private static string[] LeftOutIn(JsonNode result)
     {

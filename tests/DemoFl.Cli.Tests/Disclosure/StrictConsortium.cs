@@ -11,6 +11,7 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Disclosure;
@@ -111,7 +112,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 
     /// <summary>Runs a job while the owners decide. It is left as it is at the first request that north's owner does not approve.</summary>
     /// <returns>Whether the job has its result.</returns>
-    public async Task<bool> RunAsync(JobKind kind, string sites, Func<OwnerRequest, bool> approves, params string[] more)
+    public async Task<bool> RunAsync(JobKind kind, string sites, Func<Ask, bool> approves, params string[] more)
     {
         string[] keys = [$"schema={_folder["schema.json"]}", $"sites={sites}", "election-window=0ms", "heartbeat=20s", .. more];
         var job = await Client.SubmitAsync(ValuesOf(kind, keys), "pair");
@@ -219,7 +220,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
             _ => JobFile.Read(null, [$"code={_folder["code"]}", $"start={_folder["start.safetensors"]}", "rounds=1", .. keys]),
         };
 
-    private bool Decide(Func<OwnerRequest, bool> approves)
+    private bool Decide(Func<Ask, bool> approves)
     {
         using var scope = _deciding.EnterScope();
         foreach (string name in Four.Split(',').Where(name => name != Absent))
@@ -227,12 +228,12 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
             var requests = ShownRequest.In(_folder[name], new ApprovalPlaces(_folder[name]).All());
             foreach (var pending in requests.Where(request => request.IsPending))
             {
-                if (name == "north" && Postponed is { } purpose && pending.Request.Purpose == purpose)
+                if (name == "north" && Postponed is { } purpose && pending.Ask.Purpose == purpose)
                 {
                     continue;
                 }
 
-                if (name == "north" && !approves(pending.Request))
+                if (name == "north" && !approves(pending.Ask))
                 {
                     return false;
                 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

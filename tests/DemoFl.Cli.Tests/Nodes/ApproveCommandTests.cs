@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using DemoFl.Tables;
 using Microsoft.Extensions.Time.Testing;
 
@@ -12,7 +13,7 @@ namespace DemoFl.Cli.Tests.Nodes;
 [UnsupportedOSPlatform("windows")]
 public sealed class ApproveCommandTests : FolderTests
 {
-    private static readonly OwnerRequest Plan = new("plan", "terms", "$(touch pwned); \u001b[2J") { Details = ["It reveals one row."] };
+    private static readonly Ask Plan = new("plan", "terms", "$(touch pwned); \u001b[2J") { Details = ["It reveals one row."] };
 
     private readonly Channel<string> _said = Channel.CreateUnbounded<string>();
     private readonly FakeTimeProvider _clock = new();
@@ -40,14 +41,14 @@ public sealed class ApproveCommandTests : FolderTests
     [Fact]
     public async Task Show_JobThatRepeatsAnApprovedOne_HasOnlyTheDifferences()
     {
-        var jobs = new ApprovalPlaces(State).OfJobs("alice");
+        var jobs = ConsentPlace.OfJobs(State, "alice").Approvals;
         var summary = new RequestSummary(new(Risk.Medium, "No noise.", "Trust them."), "All persons", ["age"], Also: "Only adults.");
         var first = new JobRequest("01", "run", 1, "", "training", "ana", "Ages", "", ["age"], ["where=age > 17"], ["The model."]);
-        jobs.Submit(OwnerRequest.OfJob(first with { Summary = summary }));
+        jobs.Submit(Ask.OfJob(first with { Summary = summary }));
         await ApproveAsync("01");
         var second = first with { Id = "02", Job = 2, Settings = [], Summary = summary with { Persons = "More persons", Also = "" } };
-        jobs.Submit(OwnerRequest.OfJob(second));
-        jobs.Submit(OwnerRequest.OfJob(second with { Id = "03", Job = 3, Author = "bea" }));
+        jobs.Submit(Ask.OfJob(second));
+        jobs.Submit(Ask.OfJob(second with { Id = "03", Job = 3, Author = "bea" }));
 
         var (repeated, _) = await ApproveCommand.Create().RunAsync("02", "--show", "--state", State);
         var (ofOtherAuthor, _) = await ApproveCommand.Create().RunAsync("03", "--show", "--state", State);
@@ -68,10 +69,10 @@ public sealed class ApproveCommandTests : FolderTests
     {
         var source = SourceOf("t.csv");
         source.Approvals.Submit(Plan);
-        Approvals.OfDataset(source.Book).Submit(OwnerRequest.OfCohort("where: age > 50\n"));
-        new ApprovalPlaces(State)
-            .OfJobs("alice")
-            .Submit(OwnerRequest.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
+        OwnerFiles.Beside(source.Book).Submit(Ask.OfCohort("where: age > 50\n"));
+        ConsentPlace
+            .OfJobs(State, "alice")
+            .Approvals.Submit(Ask.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
 
         var listed = await ApproveAsync();
         Assert.Equal(["cohort", "job", "plan"], listed.Select(request => request.Text("kind")).Order());
@@ -137,7 +138,7 @@ public sealed class ApproveCommandTests : FolderTests
         Assert.False(source.Approvals.Decide(Plan, RequestState.Approved));
         Assert.Equal("pending", Assert.Single(await ApproveAsync("2", "--show")).Text("state"));
         Assert.Equal("approved", Assert.Single(await ApproveAsync(Plan.Id)).Text("state"));
-        source.Approvals.RemoveAll(_ => true);
+        source.Approvals.RemoveAll();
         source.Approvals.Submit(Plan with { Terms = "other" });
         Assert.Equal(3, Assert.Single(await ApproveAsync()).Number("number"));
     }
@@ -199,8 +200,11 @@ public sealed class ApproveCommandTests : FolderTests
         string program = exists ? Script("exec sleep 600") : Folder["none"];
         DiagnosticSink.Current = new DiagnosticSink(diagnostic => _said.Writer.TryWrite($"{diagnostic}"));
         using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
-        notifier.Call("1", "job", "", "", null);
-        notifier.Call("2", "job", "", "", null);
+        foreach (string id in (string[])["1", "2"])
+        {
+            var job = Ask.OfJob(new(id, "run", 1, "", "training", "", "", "", [], [], []));
+            notifier.Announce(new Request([new(ConsentPlace.OfJobs(State, "alice"), new Decision(job, RequestState.Pending, default))]));
+        }
 
         foreach (string id in (string[])["1", "2"])
         {

@@ -1,5 +1,6 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Relay.Hosting;
+using DemoFl.Sites;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 

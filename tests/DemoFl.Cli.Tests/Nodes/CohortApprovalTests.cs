@@ -11,8 +11,8 @@ public sealed class CohortApprovalTests : FolderTests
     public void Prepare_ReadOnlyExportRemovesTheLogOfAStoppedNode_RevivesNoApproval()
     {
         var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
-        var request = OwnerRequest.OfCohort(Terms);
-        var approvals = Approvals.OfDataset(place.InState);
+        var request = Ask.OfCohort(Terms);
+        var approvals = OwnerFiles.Beside(place.InState);
         OwnerBook.Open(place.Prepare(isWritable: false));
         approvals.Submit(request);
         approvals.Decide(request, RequestState.Approved);
@@ -29,23 +29,23 @@ public sealed class CohortApprovalTests : FolderTests
     public void Prepare_TheLogMovesBack_RevivesNoApproval()
     {
         var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
-        var approvals = Approvals.OfDataset(place.Beside);
+        var approvals = OwnerFiles.Beside(place.Beside);
         OwnerBook.Open(place.Beside);
-        approvals.Submit(OwnerRequest.OfCohort(Terms));
-        approvals.Decide(OwnerRequest.OfCohort(Terms), RequestState.Approved);
-        var requests = Approvals.OfDataset(place.Beside);
-        var request = new OwnerRequest("plan", Terms, "");
+        approvals.Submit(Ask.OfCohort(Terms));
+        approvals.Decide(Ask.OfCohort(Terms), RequestState.Approved);
+        var requests = OwnerFiles.Beside(place.Beside);
+        var request = new Ask("plan", Terms, "");
         requests.Submit(request);
         requests.Decide(request, RequestState.Approved);
         File.SetLastWriteTimeUtc(place.Beside, DateTime.UnixEpoch);
         File.SetLastWriteTimeUtc(place.Prepare(isWritable: false), DateTime.UnixEpoch.AddDays(1));
 
         place.Prepare(isWritable: true);
-        Assert.Equal(RequestState.Pending, approvals.Submit(OwnerRequest.OfCohort(Terms)));
+        Assert.Equal(RequestState.Pending, approvals.Submit(Ask.OfCohort(Terms)));
         Assert.Equal(RequestState.Pending, requests.Submit(request));
 
-        approvals.Decide(OwnerRequest.OfCohort(Terms), RequestState.Approved);
+        approvals.Decide(Ask.OfCohort(Terms), RequestState.Approved);
         place.Prepare(isWritable: true);
-        Assert.Equal(RequestState.Approved, approvals.Submit(OwnerRequest.OfCohort(Terms)));
+        Assert.Equal(RequestState.Approved, approvals.Submit(Ask.OfCohort(Terms)));
     }
 }

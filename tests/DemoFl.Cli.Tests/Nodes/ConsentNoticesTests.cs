@@ -1,8 +1,8 @@
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

@@ -72,9 +72,9 @@ public sealed class DatasetLogTests : FolderTests
     public async Task Prepare_ARenamedTable_InheritsSaltAndFilesButNoApproval()
     {
         string earlier = Spend(Prepare(Write("a.csv", Patients())));
-        var request = new OwnerRequest(RequestKind.Plan, "terms", "");
-        Approvals.OfDataset(earlier).Submit(request);
-        Approvals.OfDataset(earlier).Decide(request, RequestState.Approved);
+        var request = new Ask(AskKind.Plan, "terms", "");
+        OwnerFiles.Beside(earlier).Submit(request);
+        OwnerFiles.Beside(earlier).Decide(request, RequestState.Approved);
         File.WriteAllText($"{earlier}.person", "id");
         File.Move(Folder["a.csv"], Folder["b.csv"]);
 
@@ -84,7 +84,7 @@ public sealed class DatasetLogTests : FolderTests
         Assert.Equal(1, (double)shown["epsilon"]!, 0.01);
         Assert.Equal(OwnerBook.Open(earlier).Key, OwnerBook.Open(log).Key);
         Assert.Equal("id", File.ReadAllText($"{log}.person"));
-        Assert.Equal(RequestState.Pending, Approvals.OfDataset(log).Submit(request));
+        Assert.Equal(RequestState.Pending, OwnerFiles.Beside(log).Submit(request));
         Assert.Null(OwnerBook.Open(earlier).RefusalAfter(OwnerBook.Open(Spend(log)).Head()));
     }
 
@@ -254,8 +254,8 @@ public sealed class DatasetLogTests : FolderTests
     {
         SharedLogs.Watch();
         var place = new DisclosureLogPlace(Spend(Prepare(Write("a.csv", Patients()))), State);
-        var approvals = Approvals.OfDataset(place.Prepare(isWritable: false));
-        var request = OwnerRequest.OfCohort("where: age > 50");
+        var approvals = OwnerFiles.Beside(place.Prepare(isWritable: false));
+        var request = Ask.OfCohort("where: age > 50");
         approvals.Submit(request);
         approvals.Decide(request, RequestState.Approved);
         File.Delete(Spend(place.Beside));

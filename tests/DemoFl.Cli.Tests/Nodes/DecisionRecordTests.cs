@@ -4,6 +4,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -21,7 +22,7 @@ public sealed class DecisionRecordTests : FolderTests
     public void Decide_WithoutRoomForItsRecord_ChangesNothingUntilThereIsRoom(string before, string after)
     {
         var shown = Submit();
-        shown.Place.Approvals.Decide(shown.Request, Enum.Parse<RequestState>(before));
+        shown.Place.Approvals.Decide(shown.Decision, Enum.Parse<RequestState>(before));
         File.WriteAllText(Decisions, "");
 
         var failure = Assert.Throws<IOException>(() => shown.Decide(Enum.Parse<RequestState>(after)));
@@ -35,10 +36,10 @@ public sealed class DecisionRecordTests : FolderTests
     }
 
     [Fact]
-    public void Deny_WithoutRoomForItsNote_LeavesNeitherADenialNorARecord()
+    public void Deny_WithoutRoom_LeavesNeitherADenialNorARecord()
     {
         var shown = Submit();
-        Directory.CreateDirectory(Path.Combine(shown.Place.Approvals.Folder, "01.note"));
+        Directory.CreateDirectory(Path.Combine(shown.Place.Folder, "01.json.tmp"));
 
         Assert.True(Refusals.IsExpected(Record.Exception(() => shown.Deny("Too few patients."))));
 
@@ -101,12 +102,12 @@ public sealed class DecisionRecordTests : FolderTests
 
         Assert.Throws<IOException>(() => project.Narrow(["max-questions=1"]));
         Assert.Throws<IOException>(project.End);
-        var workspace = new WorkspaceFolder(service.Folder["south"], project.Project.Request.Id, "south");
+        var workspace = new WorkspaceFolder(service.Folder["south"], project.Project.Id, "south");
         workspace.Begin();
         Assert.Throws<IOException>(project.EmptyWorkspace);
 
         Assert.True(Directory.Exists(workspace.Files));
-        Assert.True(Assert.Single(service.RequestsAt("south")).Request is { State: RequestState.Approved, Narrowed: null });
+        Assert.True(Assert.Single(service.RequestsAt("south")).Decision is { State: RequestState.Approved, Narrowed: null });
     }
 
     [Fact]
@@ -118,8 +119,8 @@ public sealed class DecisionRecordTests : FolderTests
         await service.AskAsync(question);
 
         // The same question has the same ID, and a request is first written under this name.
-        var requests = Assert.Single(service.RequestsAt("south")).Place.Approvals;
-        string stored = Path.Combine(requests.Folder, $"{Assert.Single(requests.OfKind(RequestKind.Plan)).Id}.json");
+        var place = Assert.Single(service.RequestsAt("south")).Place;
+        string stored = Path.Combine(place.Folder, $"{Assert.Single(place.Approvals.OfKind(AskKind.Plan)).Ask.Id}.json");
         File.Delete(stored);
         Directory.CreateDirectory($"{stored}.tmp");
 
@@ -132,7 +133,7 @@ public sealed class DecisionRecordTests : FolderTests
     {
         Directory.CreateDirectory(Path.Combine(State, OwnerFolder.Root));
         var job = new JobRequest("01", "run", 1, "", "training", "ana", "Ages", "", ["age"], [], ["The model."]);
-        new ApprovalPlaces(State).OfJobs("alice").Submit(OwnerRequest.OfJob(job));
+        ConsentPlace.OfJobs(State, "alice").Approvals.Submit(Ask.OfJob(job));
         return Assert.Single(ShownRequest.In(State, new ApprovalPlaces(State).All()));
     }
 }

@@ -1,6 +1,8 @@
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Relay.Jobs;
+using DemoFl.Sites;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -46,7 +48,7 @@ public sealed class EndedJobTests : FolderTests
         Assert.Equal("pending", Assert.Single(Requests).StateName);
 
         await queue.StopAsync(3, DateTimeOffset.UtcNow);
-        await StandingFederation.PollAsync(() => Requests[0].IsWithdrawn);
+        await StandingFederation.PollAsync(() => Requests[0].Decision.State == RequestState.Withdrawn);
         Assert.Equal("approved", Requests[0].Revoke()!.Approve()!.StateName);
     }
 
@@ -65,7 +67,7 @@ public sealed class EndedJobTests : FolderTests
         await queue.StopAsync(1, DateTimeOffset.UtcNow);
 
         await StandingFederation.PollAsync(() => History.Contains("Withdrawn by the end of job 1"));
-        Assert.Equal(2u, Assert.Single(Requests).Request.Job!.Job);
+        Assert.Equal(2u, Assert.Single(Requests).Ask.Job!.Job);
         federation.Suspend();
         await other;
     }

@@ -7,6 +7,7 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -46,8 +47,8 @@ public sealed class FilterGuardTests : FolderTests
         Task AskAsync() => job.Definition.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
         string refusal = (await Assert.ThrowsAsync<NoAnswerException>(AskAsync)).Message;
         var request = Assert.Single(Source().Approvals.All);
-        Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Id}`", refusal);
-        Assert.Matches("^It keeps (0|1|50|99) of your rows", request.Details[0]);
+        Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Ask.Id}`", refusal);
+        Assert.Matches("^It keeps (0|1|50|99) of your rows", request.Ask.Details[0]);
 
         Source().Approvals.Decide(request, RequestState.Approved);
         Assert.Equal(passes ? null : refusal, (await Record.ExceptionAsync(AskAsync))?.Message);
@@ -193,7 +194,7 @@ public sealed class FilterGuardTests : FolderTests
     {
         if (Approves)
         {
-            var request = new OwnerRequest("filter", $"where: {filter}\n", "");
+            var request = new Ask("filter", $"where: {filter}\n", "");
             Source().Approvals.Submit(request);
             Source().Approvals.Decide(request, RequestState.Approved);
         }
@@ -209,7 +210,7 @@ public sealed class FilterGuardTests : FolderTests
         var source = new DataSource(Table, new DataPartition(), DatasetLimits.None, Folder["state"]);
         var trainer = new TableTrainer("p", terms => source.Load(1, terms)[0], Turns)
         {
-            Log = new(() => Folder["book"], 10, ""),
+            Log = new(() => Folder["book"], 10),
             Source = Source,
         };
         await trainer.ReadAsync(TermsOf(job), default, level);

@@ -4,6 +4,7 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -41,7 +42,7 @@ public sealed class FirstScreenTests : FolderTests
             $"task: study\npurpose: Survival\nsites: [north, east, south]\nquestions:\n  {asked}",
             [$"schema={Folder["schema.json"]}"]
         );
-        var source = SourceOf(table) with { Author = "ana" };
+        var source = SourceOf(table) with { Gate = new() { Author = "ana" } };
 
         source.Approvals.Submit(new PlanReview(new PlanOffer(job.Task.PlanOf(job)!, "north"), source, default).ToRequest());
 
@@ -72,7 +73,7 @@ public sealed class FirstScreenTests : FolderTests
                 Also = "2 lesser findings. 2 questions will probably fail. You approved an earlier version.",
             };
             source.Approvals.Submit(
-                new(RequestKind.Plan, $"{kind}", flood)
+                new(AskKind.Plan, $"{kind}", flood)
                 {
                     Author = flood,
                     Purpose = flood,

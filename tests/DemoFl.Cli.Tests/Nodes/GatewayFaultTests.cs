@@ -3,6 +3,7 @@ using System.Text;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
+using DemoFl.Sites;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

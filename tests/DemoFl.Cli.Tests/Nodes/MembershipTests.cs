@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -98,11 +99,11 @@ public sealed class MembershipTests : FolderTests
     {
         var applied = new List<OwnerPolicy>();
         string file = File.CreateSymbolicLink(Folder["link.yaml"], Folder.Write("policy.yaml", "servers: [hub]\n")).FullName;
-        var written = Hosting.Policies.PolicyWatch.WrittenAt(file);
+        var written = Hosting.Nodes.PolicyWatch.WrittenAt(file);
 
-        _ = new Hosting.Policies.PolicyWatch(file, written, applied.Add, _ => { });
+        _ = new Hosting.Nodes.PolicyWatch(file, written, applied.Add, _ => { });
         File.SetLastWriteTimeUtc(Folder["policy.yaml"], DateTime.UnixEpoch);
-        _ = new Hosting.Policies.PolicyWatch(file, written, applied.Add, _ => { });
+        _ = new Hosting.Nodes.PolicyWatch(file, written, applied.Add, _ => { });
 
         Assert.Equal(["hub"], Assert.Single(applied).Servers);
     }

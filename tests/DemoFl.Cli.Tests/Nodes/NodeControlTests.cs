@@ -6,6 +6,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 using HoldKind = DemoFl.V1.HoldKind;
 

@@ -1,10 +1,10 @@
 using DemoFl.Coordinator;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Standby;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

@@ -4,9 +4,9 @@ using System.Net.Sockets;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Time.Testing;
 
@@ -267,9 +267,9 @@ public sealed class OwnerPageAccessTests : FolderTests
 
     private ShownRequest Submit(string node)
     {
-        new ApprovalPlaces(Folder.Path)
-            .OfJobs(node)
-            .Submit(OwnerRequest.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
+        ConsentPlace
+            .OfJobs(Folder.Path, node)
+            .Approvals.Submit(Ask.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
         return Requests().Single(shown => shown.Place.Name == node);
     }
 }

@@ -1,7 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Policies;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -12,7 +12,7 @@ public sealed class PlanApprovalTests : FolderTests
     private const string Plan = """task=study dataset=trial sites=alice,bob,carol questions={"a":{"task":"table-one","by":"ill"}}""";
     private const string Waits = "it waits for its owner's approval";
 
-    private Approvals Requests => Approvals.OfDataset(OwnerTableSource.BookOf(Folder["alice-trial.csv"], 1, 0));
+    private OwnerFiles Requests => OwnerFiles.Beside(OwnerTableSource.BookOf(Folder["alice-trial.csv"], 1, 0));
 
     [Theory]
     [InlineData("min-k: 3", false)]
@@ -24,7 +24,7 @@ public sealed class PlanApprovalTests : FolderTests
         var job = federation.RunAsync(1, Plan);
         Assert.Equal(Waits, await federation.HoldAsync(1, HoldKind.Approval));
         var request = Assert.Single(Requests.All);
-        Assert.Equal(("plan", "ana"), (request.Kind, request.Author));
+        Assert.Equal(("plan", "ana"), (request.Ask.Kind, request.Ask.Author));
 
         Requests.Decide(request, RequestState.Approved);
 
@@ -48,7 +48,7 @@ public sealed class PlanApprovalTests : FolderTests
         var job = federation.RunAsync(1, Plan);
         Assert.Equal(Waits, await federation.HoldAsync(1, HoldKind.Approval));
         var request = Assert.Single(Requests.All);
-        Assert.Contains(request.Details, line => line.Contains("secret", StringComparison.Ordinal));
+        Assert.Contains(request.Ask.Details, line => line.Contains("secret", StringComparison.Ordinal));
 
         Requests.Decide(request, RequestState.Denied);
 

@@ -1,7 +1,7 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

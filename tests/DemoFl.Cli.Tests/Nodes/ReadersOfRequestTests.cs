@@ -2,6 +2,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

@@ -6,6 +6,7 @@ using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Nodes;

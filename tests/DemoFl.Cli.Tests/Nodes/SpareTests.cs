@@ -1,6 +1,8 @@
+using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
@@ -48,8 +50,8 @@ public sealed class SpareTests : FolderTests
         federation.Suspend();
         await job;
 
-        var request = Assert.Single(new ApprovalPlaces(Folder["state"]).OfJobs("alice", _ => { }).All);
-        var (output, _) = await ApproveCommand.Create().RunAsync(request.Id, "--show", "--state", Folder["state"]);
+        var request = Assert.Single(ConsentPlace.OfJobs(Folder["state"], "alice").Approvals.All);
+        var (output, _) = await ApproveCommand.Create().RunAsync(request.Ask.Id, "--show", "--state", Folder["state"]);
 
         Assert.Contains("is the 2 other parties of a sum of 3. Another is the server with all 2 leaders", output, StringComparison.Ordinal);
         Assert.Contains("members without data as leaders: uni, audit, notary.", output, StringComparison.Ordinal);

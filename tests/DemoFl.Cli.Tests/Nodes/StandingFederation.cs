@@ -12,6 +12,7 @@ using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
 using DemoFl.Relay.Presence;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Nodes;

@@ -1,6 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Node;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 using HoldKind = DemoFl.V1.HoldKind;
 
@@ -65,7 +66,7 @@ public sealed class StandingNodeTests : FolderTests
         using var key = DemoFl.Identity.IdentityKey.LoadOrCreate(Folder["own", "alice.key"]);
         federation.Current.Presence.AddExposure(new NodeId(new Hash256(key.Id.Span)), new RunId(7));
 
-        using var owner = new Hosting.Nodes.DataOwner(null, Folder["own"]);
+        using var owner = new DataOwner(null, Folder["own"]);
         _ = federation.Start("alice", host => host with { Owner = owner });
 
         var warning = await shown.WhenAsync<Diagnostic>(found => found.Is(NodeCodes.UpdateExposed));
@@ -79,7 +80,7 @@ public sealed class StandingNodeTests : FolderTests
         _ = federation.Start("alice");
         await federation.UntilAsync(presence => presence.Online.Count == 1);
 
-        using var impostor = new Hosting.Nodes.DataOwner(null, Folder["other-keys"]);
+        using var impostor = new DataOwner(null, Folder["other-keys"]);
         using var messages = new FirstLine();
         _ = federation.Start("alice", host => host with { Owner = impostor, Messages = messages });
         Assert.StartsWith("Not admitted", await messages.Line.Task.WaitAsync(StandingFederation.Patience), StringComparison.Ordinal);
@@ -193,7 +194,7 @@ public sealed class StandingNodeTests : FolderTests
         await using var federation = await StartAsync();
         _ = federation.Start("alice", host => host with { RequiresApproval = true, KeepsBook = true });
         Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name));
-        var approvals = new Hosting.Nodes.ApprovalPlaces(Folder["state"]).OfJobs("alice");
+        var approvals = ConsentPlace.OfJobs(Folder["state"], "alice").Approvals;
         NodeEvent.Declined? declined = null;
         federation.AtAlice = happened =>
         {

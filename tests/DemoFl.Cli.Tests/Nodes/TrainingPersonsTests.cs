@@ -136,7 +136,7 @@ public sealed class TrainingPersonsTests : VisitsTests
         async Task ReadAsync(string condition)
         {
             using var turns = new SemaphoreSlim(1);
-            var trainer = new TableTrainer("p", terms => Source.Load(1, terms)[0], turns) { Log = new(() => Folder["book"], 10, "") };
+            var trainer = new TableTrainer("p", terms => Source.Load(1, terms)[0], turns) { Log = new(() => Folder["book"], 10) };
             await trainer.ReadAsync(TermsOf(JobOf($"where={condition}")));
         }
     }
@@ -160,7 +160,7 @@ public sealed class TrainingPersonsTests : VisitsTests
         {
             Write(Enumerable.Range(0, patients), identifier);
             var rows = (Source with { Spec = $"{Table},test=0" }).Load(1, TermsOf(job))[0].Train;
-            return SumOf(order, new PreparationLog(() => Folder["book"], 10, "").Answer(order, preparation, rows, default)).Integers();
+            return SumOf(order, new PreparationLog(() => Folder["book"], 10).Answer(order, preparation, rows, default)).Integers();
         }
     }
 

@@ -3,6 +3,7 @@ using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

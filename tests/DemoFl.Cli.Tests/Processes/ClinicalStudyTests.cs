@@ -131,8 +131,8 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
     {
         await node.ErrorLineAsync(line => line.Contains("waits for approval", StringComparison.Ordinal));
         var request = Assert.Single(Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Approvals.All);
-        log.WriteLine(string.Join('\n', [$"{site}: {request.Title}", .. request.Details]));
-        Assert.Equal(site == "west", request.Details.Any(line => line.Contains("by your site alone", StringComparison.Ordinal)));
-        await ConsoleRun.InvokeAsync(["approve", request.Id, "--table", Folder[$"{site}.csv"]]).SucceededAsync();
+        log.WriteLine(string.Join('\n', [$"{site}: {request.Ask.Title}", .. request.Ask.Details]));
+        Assert.Equal(site == "west", request.Ask.Details.Any(line => line.Contains("by your site alone", StringComparison.Ordinal)));
+        await ConsoleRun.InvokeAsync(["approve", request.Ask.Id, "--table", Folder[$"{site}.csv"]]).SucceededAsync();
     }
 }

@@ -1,6 +1,6 @@
 using DemoFl.Cli.Commands.Projects;
-using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Projects;
 

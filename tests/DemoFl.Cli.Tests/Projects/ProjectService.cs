@@ -5,7 +5,7 @@ using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;
@@ -14,6 +14,7 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
+using DemoFl.Sites;
 using DemoFl.V1;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -80,7 +81,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     {
         await ProposeAsync(keys);
         await StandingFederation.PollAsync(() => Pending.Length == Sites.Length);
-        Assert.All(Pending, request => Assert.Equal(RequestKind.Project, request.Approve()!.Request.Kind));
+        Assert.All(Pending, request => Assert.Equal(AskKind.Project, request.Approve()!.Ask.Kind));
     }
 
     public Task<JsonObject> ProposeAsync(params string[] keys)

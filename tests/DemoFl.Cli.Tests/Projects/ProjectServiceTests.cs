@@ -31,7 +31,7 @@ public sealed class ProjectServiceTests
             Assert.Equal(ages.Sum() + (job * ages.Length), await service.CallAsync(session, shift: job));
         }
 
-        Assert.All(service.Sites, site => Assert.Equal(RequestKind.Project, Assert.Single(service.RequestsAt(site)).Request.Kind));
+        Assert.All(service.Sites, site => Assert.Equal(AskKind.Project, Assert.Single(service.RequestsAt(site)).Ask.Kind));
         await service.UntilStandingAsync("north", standing => standing["remaining"] is { } left && (int)left["calls"]! == 998);
         var used = (await NodeProjectCommand.Create().FactsAsync("--state", service.Folder["north"]))["projects"]![0]!["used"]!;
         Assert.Equal((2, 2, 2), ((int)used["questions"]!, (int)used["calls"]!, (int)used["numbers"]!));
@@ -89,8 +89,8 @@ public sealed class ProjectServiceTests
         uint job = await service.SubmitAsync("task=table-one", "columns=age", "where=age > 50");
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
         var request = Assert.Single(service.Pending);
-        Assert.Contains("on a changed table", request.Request.Title, StringComparison.Ordinal);
-        Assert.Contains("as few as 1 person from", request.Request.Summary!.Worst.Text, StringComparison.Ordinal);
+        Assert.Contains("on a changed table", request.Ask.Title, StringComparison.Ordinal);
+        Assert.Contains("as few as 1 person from", request.Ask.Summary!.Worst.Text, StringComparison.Ordinal);
         request.Approve();
         await service.ResultAsync(job);
     }
@@ -107,7 +107,7 @@ public sealed class ProjectServiceTests
         uint job = await service.SubmitAsync("task=table-one", "columns=died");
 
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
-        Assert.Contains("on a changed table", Assert.Single(service.Pending).Request.Title, StringComparison.Ordinal);
+        Assert.Contains("on a changed table", Assert.Single(service.Pending).Ask.Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class ProjectServiceTests
         uint job = await service.SubmitAsync("task=table-one", "columns=died");
 
         await service.UntilWaitingAsync(job, "north (it waits for its owner's approval");
-        Assert.Contains("on a changed table", Assert.Single(service.Pending).Request.Title, StringComparison.Ordinal);
+        Assert.Contains("on a changed table", Assert.Single(service.Pending).Ask.Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class ProjectServiceTests
         uint job = await service.SubmitAsync([.. Training, "rounds=1", "sites=east,north,south"]);
 
         await service.UntilWaitingAsync(job, "it waits for its owner's approval");
-        Assert.Contains("changed set of 3 sites", service.Pending[0].Request.Title, StringComparison.Ordinal);
+        Assert.Contains("changed set of 3 sites", service.Pending[0].Ask.Title, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -190,7 +190,7 @@ public sealed class ProjectServiceTests
 
         await StandingFederation.PollAsync(() => service.Pending.Length == 3);
 
-        Assert.All(service.Pending, request => Assert.Equal(RequestKind.Job, request.Request.Kind));
+        Assert.All(service.Pending, request => Assert.Equal(AskKind.Job, request.Ask.Kind));
     }
 
     [Fact]
@@ -241,7 +241,7 @@ public sealed class ProjectServiceTests
         uint job = await service.SubmitAsync([.. Doses, "settle-after=1s"]);
 
         await service.UntilWaitingAsync(job, "it waits for its owner's approval");
-        Assert.StartsWith("Without west", service.Pending[0].Request.Summary!.Also, StringComparison.Ordinal);
+        Assert.StartsWith("Without west", service.Pending[0].Ask.Summary!.Also, StringComparison.Ordinal);
         await ApproveUntilAnsweredAsync(service, job);
     }
 
@@ -329,7 +329,7 @@ public sealed class ProjectServiceTests
             session.Job.Number,
             "2 of 3 parties joined; north (it waits for its owner's approval of job 2, because"
         );
-        Assert.Equal(RequestKind.Job, Assert.Single(service.Pending).Approve()!.Request.Kind);
+        Assert.Equal(AskKind.Job, Assert.Single(service.Pending).Approve()!.Ask.Kind);
         await call;
         var refusal = await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
         Assert.Contains("limit on calls leaves 0", refusal.Message, StringComparison.Ordinal);

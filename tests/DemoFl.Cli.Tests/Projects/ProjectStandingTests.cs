@@ -3,8 +3,8 @@ using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
-using DemoFl.Hosting.Projects;
 using DemoFl.Node.Standby;
+using DemoFl.Sites;
 using DemoFl.V1;
 using Microsoft.Extensions.Time.Testing;
 
@@ -49,7 +49,7 @@ public sealed class ProjectStandingTests
         await service.ProposeAsync();
         await service.UntilWaitingAsync(1, "east, north, south (it waits");
         var request = Assert.Single(service.RequestsAt("north"));
-        string folder = request.Place.Approvals.Folder;
+        string folder = request.Place.Folder;
         var written = Directory.GetLastWriteTimeUtc(folder);
         var reports = new ProjectReports(service.Folder["north"], "north", new FakeTimeProvider(written));
         Assert.Equal(ProjectState.Pending, Assert.Single(reports.All).State);
@@ -67,7 +67,7 @@ public sealed class ProjectStandingTests
         await service.ProposeAsync();
         await service.UntilWaitingAsync(1, "east, north, south (it waits");
         var request = Assert.Single(service.RequestsAt("north"));
-        string file = Path.Combine(request.Place.Approvals.Folder, $"{request.Request.Id}.json");
+        string file = Path.Combine(request.Place.Folder, $"{request.Ask.Id}.json");
         byte[] content = File.ReadAllBytes(file);
         var reports = new ProjectReports(service.Folder["north"], "north", new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1)));
 

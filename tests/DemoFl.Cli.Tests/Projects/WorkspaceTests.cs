@@ -2,13 +2,13 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Projects;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Projects;
 
@@ -185,8 +185,8 @@ public sealed class WorkspaceTests
         await service.KeepAsync(shift: 1);
         var folder = WorkspaceFolder.AllIn(service.Folder["north"]).Single();
         var record = folder.Read()!;
-        var terms = OwnedProject.Find(Approvals.OfDataset(record.Book), folder.Project)!.Terms;
-        var project = new ProjectConsent(terms, () => OwnerTableSource.WithoutRows(record.Book), Offer.Run, TimeProvider.System);
+        var terms = OwnedProject.Find(ConsentPlace.Beside(record.Book), folder.Project)!.Terms;
+        var project = new ProjectGrant(terms, () => ConsentPlace.Beside(record.Book), new($"{Offer.Run}", "", "", ""), TimeProvider.System);
         return new Workspace(folder, project, () => record.Data);
     }
 }

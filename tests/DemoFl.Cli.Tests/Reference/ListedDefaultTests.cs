@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using DemoFl.Consent;
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Reference;
 

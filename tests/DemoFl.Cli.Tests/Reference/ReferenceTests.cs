@@ -1,4 +1,5 @@
-using DemoFl.Hosting.Policies;
+using DemoFl.Sites;
+
 
 namespace DemoFl.Cli.Tests.Reference;
 

@@ -86,8 +86,7 @@ internal sealed class ProjectSites
     private static void RequirePassed(PlanOffer offer, OwnerTableSource table)
     {
         var request = new PlanReview(offer, table, default).ToRequest();
-        table.Consent.DecideByProject(request);
-        if (table.Approvals.Submit(request) != RequestState.Approved)
+        if (table.Gate.Decide(new Section(table.Place, request)).Blocking is not null)
         {
             throw new NoAnswerException("the question waits for an owner");
         }
@@ -108,7 +107,7 @@ internal sealed class ProjectSites
             {
                 Filter = job.Table?.FilterText,
                 Plan = StudyPlan.Find(job.Description.Plan) is { } plan ? new PlanOffer(plan, Names[site]) : null,
-                Project = new ProjectConsent(_terms, () => table, _run, TimeProvider.System),
+                Gate = new() { Project = new ProjectGrant(_terms, () => table.Place, new($"{_run}", "", "", ""), TimeProvider.System) },
             };
             if (dataset.Plan is { } offer)
             {

@@ -90,7 +90,7 @@ public sealed class TableContributorTests : FolderTests
         ColumnMoments WithLog(string name)
         {
             var vector = new RingVector(RingWidth.Bits64, preparation.Length);
-            new PreparationLog(() => Folder[name], 10, "").Answer(order, preparation, rows, default).Write(vector, vector);
+            new PreparationLog(() => Folder[name], 10).Answer(order, preparation, rows, default).Write(vector, vector);
             return Read(MemoryMarshal.Cast<byte, long>(vector.Bytes).ToArray());
         }
 

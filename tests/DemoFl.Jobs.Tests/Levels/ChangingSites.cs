@@ -24,9 +24,10 @@ internal sealed class ChangingSites(TemporaryFolder folder, Hospitals? hospitals
 
     public OwnerTableSource SourceOf(char site) => Hospitals.SourceOf(char.ToLowerInvariant(site) - 'a');
 
-    public OwnerRequest[] Pending(char site) => [.. SourceOf(site).Approvals.All.Where(request => request.State == RequestState.Pending)];
+    public Ask[] Pending(char site) =>
+        [.. SourceOf(site).Approvals.All.Where(decision => decision.State == RequestState.Pending).Select(decision => decision.Ask)];
 
-    public void Approve(string sites, string kind = RequestKind.Sites)
+    public void Approve(string sites, string kind = AskKind.Sites)
     {
         foreach (char site in sites)
         {
@@ -40,7 +41,7 @@ internal sealed class ChangingSites(TemporaryFolder folder, Hospitals? hospitals
     {
         while (await AskAsync(sites, job) is not "" and var refusing)
         {
-            string undecided = string.Concat(sites.Where(site => Pending(site).Any(request => request.Kind == RequestKind.Sites)));
+            string undecided = string.Concat(sites.Where(site => Pending(site).Any(request => request.Kind == AskKind.Sites)));
             if (undecided == "")
             {
                 throw new NoAnswerException($"refused by {refusing}");

@@ -177,7 +177,7 @@ internal sealed class Hospitals
                 KeepsBooks
             )
             {
-                Author = "analyst",
+                Gate = new() { Author = "analyst" },
                 Owner = new SiteOwner($"site-{site}") { Consents = Consents?[site] },
             }
         );

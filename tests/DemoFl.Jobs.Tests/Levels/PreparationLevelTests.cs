@@ -104,7 +104,7 @@ public sealed class PreparationLevelTests : InMemoryFolderTests
         var parties =
             from source in sites.Rows.Select((_, site) => sites.SourceOf(site))
             let rows = Datasets.Load($"csv:{source.Path},test=0", task, DatasetLimits.None).Train
-            select new PreparationParty(task, rows) { Log = new(() => source.Book, 10, "") };
+            select new PreparationParty(task, rows) { Log = new(() => source.Book, 10) };
         var order = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, preparation.Length), dropouts);
         long[] sum = (await sites.SumAsync(parties, order, new SubjectState(ReadOnlyMemory<byte>.Empty))).Integers();
         float[] layer = new float[PreparationLayer.LengthFor(width)];

@@ -33,7 +33,7 @@ public sealed class ReadingTests : InMemoryFolderTests
             Use(Bounded(maximum), Load);
             Assert.Contains(Request, await Sites.RefusalAsync(question), StringComparison.Ordinal);
             Assert.Contains(Sites.SourceOf(0).Approvals.All, request =>
-                request.Details.SequenceEqual([$"'age' is read differently: maximum was '96' and is now '{maximum}'."])
+                request.Ask.Details.SequenceEqual([$"'age' is read differently: maximum was '96' and is now '{maximum}'."])
             );
         }
 
@@ -53,8 +53,8 @@ public sealed class ReadingTests : InMemoryFolderTests
         Use(field, Load);
         string refusal = await Sites.RefusalAsync("table-one");
         var request = Assert.Single(Sites.SourceOf(0).Approvals.All);
-        Assert.EndsWith($"{Request}{request.Id}`", refusal, StringComparison.Ordinal);
-        Assert.Contains(concern, Assert.Single(request.Details), StringComparison.Ordinal);
+        Assert.EndsWith($"{Request}{request.Ask.Id}`", refusal, StringComparison.Ordinal);
+        Assert.Contains(concern, Assert.Single(request.Ask.Details), StringComparison.Ordinal);
 
         await ApproveAsync("table-one");
         Sites.SourceOf(2).Approvals.Decide(request, RequestState.Pending);

@@ -46,7 +46,7 @@ public sealed class SiteChangeTests : InMemoryFolderTests
 
         Assert.Equal("d", await Sites.AskAsync("abcd", repeated));
         Assert.Equal(0, Sites.Answers);
-        Sites.Approve("d", RequestKind.Question);
+        Sites.Approve("d", AskKind.Question);
         Assert.Empty(await Sites.AskAsync("abcd", repeated));
     }
 
@@ -93,7 +93,7 @@ public sealed class SiteChangeTests : InMemoryFolderTests
 
         Sites.Approve(now);
         Assert.Equal(now, await Sites.AskAsync(now, BySex));
-        Sites.Approve(now, RequestKind.Question);
+        Sites.Approve(now, AskKind.Question);
         Assert.Empty(await Sites.AskAsync(now, BySex));
         Assert.Empty(await Sites.AskAsync(now, ByJob));
         Assert.Equal(now, await Sites.AskAsync(now, ByAge));
@@ -109,7 +109,7 @@ public sealed class SiteChangeTests : InMemoryFolderTests
         foreach (string question in new[] { BySex, "table-one columns=age" })
         {
             Assert.Equal("abc", await Sites.AskAsync("abc", question));
-            Sites.Approve("abc", RequestKind.Question);
+            Sites.Approve("abc", AskKind.Question);
             Assert.Empty(await Sites.AskAsync("abc", question));
         }
 
@@ -134,7 +134,7 @@ public sealed class SiteChangeTests : InMemoryFolderTests
         await AdoptNewcomerWithOneCookAsync(ByAge);
 
         Assert.Equal("abc", await Sites.AskAsync("abcd", Trees));
-        Sites.Approve("abc", RequestKind.Question);
+        Sites.Approve("abc", AskKind.Question);
         Assert.Empty(await Sites.AskAsync("abcd", Trees));
     }
 

@@ -211,8 +211,8 @@ public sealed class FormulaModelTests : InMemoryFolderTests
         foreach (int site in Enumerable.Range(0, Sites.Rows.Count))
         {
             Assert.Contains("must approve", await Sites.RefusalAsync(job), StringComparison.Ordinal);
-            var approvals = Approvals.OfDataset(Sites.SourceOf(site).Book);
-            approvals.Decide(approvals.OfKind(RequestKind.Cohort).Single(), RequestState.Approved);
+            var approvals = OwnerFiles.Beside(Sites.SourceOf(site).Book);
+            approvals.Decide(approvals.OfKind(AskKind.Cohort).Single(), RequestState.Approved);
         }
     }
 }

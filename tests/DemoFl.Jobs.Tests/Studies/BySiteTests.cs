@@ -180,7 +180,7 @@ public sealed class BySiteTests : InMemoryFolderTests
         Assert.Single((await sites.RunAsync(Plan)).Diagnostics, found => found.Is(StudyCodes.SiteFiguresMissing));
         foreach (var approvals in Enumerable.Range(0, 4).Select(site => sites.Hospitals.SourceOf(site).Approvals))
         {
-            approvals.Decide(Assert.Single(approvals.OfKind(RequestKind.Figures)), RequestState.Approved);
+            approvals.Decide(Assert.Single(approvals.OfKind(AskKind.Figures)), RequestState.Approved);
         }
 
         var parts = (await sites.RunAsync(Plan)).Parts;

@@ -99,16 +99,16 @@ public sealed class CohortDisclosureTests : InMemoryFolderTests
     public async Task Ask_AChangedOrRevokedCohort_NeedsApproval()
     {
         string question = Approved($"table-one | {Fixed}");
-        var approvals = Approvals.OfDataset(Sites.SourceOf(0).Book);
+        var approvals = OwnerFiles.Beside(Sites.SourceOf(0).Book);
 
         Assert.Contains("must approve", await Sites.RefusalAsync($"{question}; x = (age == 99) * time"), StringComparison.Ordinal);
         Assert.Contains(
             "age == 99",
-            approvals.OfKind(RequestKind.Cohort).Single(cohort => cohort.State == RequestState.Pending).Terms,
+            approvals.OfKind(AskKind.Cohort).Single(cohort => cohort.State == RequestState.Pending).Ask.Terms,
             StringComparison.Ordinal
         );
         approvals.Decide(
-            approvals.OfKind(RequestKind.Cohort).Single(cohort => cohort.State == RequestState.Approved),
+            approvals.OfKind(AskKind.Cohort).Single(cohort => cohort.State == RequestState.Approved),
             RequestState.Pending
         );
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
@@ -171,10 +171,10 @@ public sealed class CohortDisclosureTests : InMemoryFolderTests
     private string Approved(string job)
     {
         string terms = Cohort.TermsOf(QuestionOf(job))!;
-        foreach (var approvals in Sites.Rows.Select((_, site) => Approvals.OfDataset(Sites.SourceOf(site).Book)))
+        foreach (var approvals in Sites.Rows.Select((_, site) => OwnerFiles.Beside(Sites.SourceOf(site).Book)))
         {
-            approvals.Submit(OwnerRequest.OfCohort(terms));
-            approvals.Decide(OwnerRequest.OfCohort(terms), RequestState.Approved);
+            approvals.Submit(Ask.OfCohort(terms));
+            approvals.Decide(Ask.OfCohort(terms), RequestState.Approved);
         }
 
         return job;

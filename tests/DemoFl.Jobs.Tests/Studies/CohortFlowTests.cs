@@ -226,7 +226,7 @@ public sealed class CohortFlowTests : InMemoryFolderTests
         {
             Disclosures = [.. request.Disclosures!.Except([DisclosureKeys.CohortFlows, DisclosureKeys.CloseFlows(150)])],
         };
-        approvals.RemoveAll(_ => true);
+        approvals.RemoveAll();
         approvals.Submit(stored);
         approvals.Decide(stored, RequestState.Approved);
 
@@ -244,7 +244,7 @@ public sealed class CohortFlowTests : InMemoryFolderTests
         Assert.Equal(601, (await Planned.RunAsync(Amended)).Column("plain-flow", "remaining")[0]);
     }
 
-    private static bool HasFinding(OwnerRequest request) =>
+    private static bool HasFinding(Ask request) =>
         Array.Exists(request.Details, line => line.Contains("conditions set apart 1 of your persons", StringComparison.Ordinal));
 
     private static StudyQuestion QuestionOf(string where, bool isStrict) =>

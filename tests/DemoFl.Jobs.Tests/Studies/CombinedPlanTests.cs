@@ -45,7 +45,7 @@ public sealed class CombinedPlanTests : InMemoryFolderTests
 
         Assert.Contains("at north, the table has changed, or", await Sites.RefusalAsync(YoungRows), StringComparison.Ordinal);
         Assert.Contains("needs approval again", Assert.Single(Sites.Told), StringComparison.Ordinal);
-        Assert.Equal(RequestState.Pending, Sites.Request(YoungRows, site: 0).State);
+        Assert.Equal(RequestState.Pending, Sites.StateOf(YoungRows, site: 0));
     }
 
     [Fact]

@@ -49,10 +49,10 @@ public sealed class LinearTestTests : InMemoryFolderTests
     public async Task Ask_ColumnsThatIsolateARow_IsAnsweredOnceEveryOwnerApproves(string question, string reason)
     {
         string? terms = Cohort.TermsOf(QuestionOf(question));
-        foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => Approvals.OfDataset(Sites.SourceOf(site).Book)))
+        foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => OwnerFiles.Beside(Sites.SourceOf(site).Book)))
         {
-            cohorts.Submit(OwnerRequest.OfCohort(terms!));
-            cohorts.Decide(OwnerRequest.OfCohort(terms!), RequestState.Approved);
+            cohorts.Submit(Ask.OfCohort(terms!));
+            cohorts.Decide(Ask.OfCohort(terms!), RequestState.Approved);
         }
 
         for (int site = 0; site < 3; site++)
@@ -140,10 +140,10 @@ public sealed class LinearTestTests : InMemoryFolderTests
         Approve(site: 0);
 
         Assert.Contains("--min-rows 20", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
-        Assert.Equal(Risk.High, Assert.Single(Sites.SourceOf(1).Approvals.All).Summary!.Worst.Risk);
+        Assert.Equal(Risk.High, Assert.Single(Sites.SourceOf(1).Approvals.All).Ask.Summary!.Worst.Risk);
         Assert.Contains(
             "singles out 1 of your rows",
-            Assert.Single(Sites.SourceOf(1).Approvals.All).Disclosures![^1],
+            Assert.Single(Sites.SourceOf(1).Approvals.All).Ask.Disclosures![^1],
             StringComparison.Ordinal
         );
     }
@@ -158,8 +158,8 @@ public sealed class LinearTestTests : InMemoryFolderTests
         await Sites.RefusalAsync(second);
 
         var request = Assert.Single(Sites.SourceOf(site).Approvals.All);
-        Assert.Equal(risk, $"{request.Summary!.Worst.Risk}".ToLowerInvariant());
-        Assert.Contains($"Finding 1, {risk} risk:", request.Details);
+        Assert.Equal(risk, $"{request.Ask.Summary!.Worst.Risk}".ToLowerInvariant());
+        Assert.Contains($"Finding 1, {risk} risk:", request.Ask.Details);
     }
 
     [Fact]
@@ -270,11 +270,11 @@ public sealed class LinearTestTests : InMemoryFolderTests
 
     private StudyQuestion QuestionOf(string job) => ((StudyTask)Sites.ValuesOf(job).Task).QuestionOf(Sites.ValuesOf(job));
 
-    private OwnerRequest Approve(int site)
+    private Ask Approve(int site)
     {
         var requests = Sites.SourceOf(site).Approvals;
-        var request = Assert.Single(requests.All, other => other.Kind != RequestKind.Cohort);
+        var request = Assert.Single(requests.All, other => other.Ask.Kind != AskKind.Cohort);
         requests.Decide(request, RequestState.Approved);
-        return request;
+        return request.Ask;
     }
 }

@@ -68,11 +68,11 @@ public sealed class PlanReviewTests : InMemoryFolderTests
         Sites.Hospitals.Rows[0].Add("99,,cook,f,50");
         var approvals = Sites.Hospitals.SourceOf(0).Approvals;
         var stored = Sites.Request(Young, 0) with { Summary = null, Purpose = null, Disclosures = [sentence] };
-        approvals.RemoveAll(_ => true);
+        approvals.RemoveAll();
         approvals.Submit(stored);
         approvals.Decide(stored, RequestState.Approved);
 
-        Assert.Equal(holds ? RequestState.Approved : RequestState.Pending, Sites.Request(Young, 0).State);
+        Assert.Equal(holds ? RequestState.Approved : RequestState.Pending, Sites.StateOf(Young, 0));
     }
 
     [Fact]

@@ -140,7 +140,7 @@ public sealed class PlanTests : InMemoryFolderTests
         Sites.Decide(Plan, RequestState.Denied, only: 3);
 
         Assert.Equal("its owner has not approved the plan", await Sites.RefusalAsync(Plan));
-        Assert.Equal(RequestState.Denied, Sites.Request(Plan, 3).State);
+        Assert.Equal(RequestState.Denied, Sites.StateOf(Plan, 3));
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class PlanTests : InMemoryFolderTests
         Sites.Decide(Plan);
         var rows = Sites.Hospitals.Rows[0];
         rows.Reverse();
-        Assert.Equal(RequestState.Approved, Sites.Request(Plan, 0).State);
+        Assert.Equal(RequestState.Approved, Sites.StateOf(Plan, 0));
 
         rows[0] = "33,,cook,f,7";
         Assert.Contains("at north, the table has changed", await Sites.RefusalAsync(Plan), StringComparison.Ordinal);
@@ -175,7 +175,7 @@ public sealed class PlanTests : InMemoryFolderTests
         // The count stays that from the approved version, and not from the pending one.
         rows.AddRange(["34,,cook,f,8", "35,,cook,m,9"]);
         var request = Sites.Request(Plan, 0);
-        Assert.Equal(RequestState.Pending, request.State);
+        Assert.Equal(RequestState.Pending, Sites.Hospitals.SourceOf(0).Approvals.StateOf(request.Id));
         Assert.Contains("Your table differs from the approved version in at least 3 rows.", request.Details);
 
         Sites.Decide(Plan, only: 0);
@@ -229,7 +229,7 @@ public sealed class PlanTests : InMemoryFolderTests
 
         var request = Sites.Request(Plan.Replace("y ~ age}", "y ~ age, robust: true}", StringComparison.Ordinal), 0);
 
-        Assert.Equal(RequestState.Pending, request.State);
+        Assert.Equal(RequestState.Pending, Sites.Hospitals.SourceOf(0).Approvals.StateOf(request.Id));
         Assert.Equal(
             [
                 $"This amends the plan {approved}, which you have approved. Unchanged: 2 questions.",

@@ -36,13 +36,16 @@ internal sealed class PlannedSites(TemporaryFolder folder)
     public StudyPlan PlanOf(string plan) => PlanState.In(JobFactory.Make(ValuesOf(plan)).Begin!.Content).Plan;
 
     /// <summary>Files a site's request, and returns it as it is stored.</summary>
-    public OwnerRequest Request(string plan, int site)
+    public Ask Request(string plan, int site)
     {
         var source = Hospitals.SourceOf(site);
         var request = new PlanReview(new PlanOffer(PlanOf(plan), Names[site]), source, default).ToRequest();
         source.Approvals.Submit(request);
-        return source.Approvals.Find(request)!;
+        return source.Approvals.Find(request)!.Ask;
     }
+
+    /// <summary>Files a site's request, and returns its state.</summary>
+    public RequestState StateOf(string plan, int site) => Hospitals.SourceOf(site).Approvals.Find(Request(plan, site))!.State;
 
     public void Decide(string plan, RequestState state = RequestState.Approved, int? only = null)
     {

@@ -151,7 +151,7 @@ public sealed class RareCategoryTests : FolderTests
             var preparation = new TablePreparation(task, screensCategories: true);
             var table = Load(task, 0, Enumerable.Range(0, rows).Select(row => $"{row},c{row % 40}"));
             var request = OrderOf(new("preparation-strict", default, preparation.Length));
-            long[] words = WordsOf(new PreparationLog(() => Folder[book], 10, "").Answer(request, preparation, table, default), request);
+            long[] words = WordsOf(new PreparationLog(() => Folder[book], 10).Answer(request, preparation, table, default), request);
             return Array.ConvertAll(labels[1..], label => words[1 + Array.IndexOf(order, label)]);
         }
 

@@ -55,7 +55,7 @@ public sealed class InformingSitesTests : InMemoryFolderTests
         var told = sites.Request(Plan, 0);
         var approvals = sites.Hospitals.SourceOf(0).Approvals;
         Assert.Contains("cannot rule that out", told.Summary!.Worst.Text, StringComparison.Ordinal);
-        approvals.RemoveAll(_ => true);
+        approvals.RemoveAll();
         approvals.Submit(told with { Disclosures = [] });
         approvals.Decide(approvals.Find(told)!, RequestState.Approved);
 

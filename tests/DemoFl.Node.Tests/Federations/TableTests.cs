@@ -73,7 +73,7 @@ public sealed class TableTests : IDisposable
                     (rows, i) =>
                     {
                         var trainer = TrainerOf($"n-{i}", Clean($"{i}.csv", rows[(i == 0 ? withdrawn : 0)..]));
-                        trainer.Log = new(() => _folder[$"{i}.book"], MinRows: 10, Author: "");
+                        trainer.Log = new(() => _folder[$"{i}.book"], MinRows: 10);
                         return trainer;
                     }
                 )

@@ -14,7 +14,7 @@ internal static class DisclosureKeys
     /// <summary>Not a finding: the request has mentioned cohort flows. A site withholds them under an approval without this key.</summary>
     public const string CohortFlows = "The conditions of each filter are counted.";
 
-    public static bool MentionsFlows(OwnerRequest request) => request.Disclosures?.Contains(CohortFlows) == true;
+    public static bool MentionsFlows(Ask? plan) => plan?.Disclosures?.Contains(CohortFlows) == true;
 
     public static string CloseFlows(int row) => $"The counts of the filters' conditions set apart the person of row {row}.";
 

@@ -20,14 +20,14 @@ internal static class FindingWords
 
     public static RequestFinding? Worst(IEnumerable<DisclosureFinding> findings) => Ranked(findings).Select(Of).FirstOrDefault();
 
-    /// <summary>The value of <see cref="OwnerRequest.PassesAt"/>. A set of sites that could isolate one always needs the owner.</summary>
+    /// <summary>The value of <see cref="Ask.PassesAt"/>. A set of sites that could isolate one always needs the owner.</summary>
     public static Risk? RiskUnasked(DisclosureFinding[] findings)
     {
         bool isolatesSite = findings.Any(found => found.Kind is FindingKind.ChangedSites or FindingKind.SiteTotals);
         return isolatesSite ? null : (Worst(findings) ?? None).Risk;
     }
 
-    /// <summary>The value of <see cref="OwnerRequest.Concerns"/>.</summary>
+    /// <summary>The value of <see cref="Ask.Concerns"/>.</summary>
     public static string[] Concerns(DisclosureFinding[] findings) =>
         [.. Ranked(findings).Take(1).SelectMany(group => group).SelectMany(found => found.Sources).Distinct()];
 

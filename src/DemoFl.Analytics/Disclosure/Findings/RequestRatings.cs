@@ -33,8 +33,8 @@ internal static class RequestRatings
     }
 
     /// <summary>Rates a cohort by the first question that uses it. Each later one still meets the rules of level strict.</summary>
-    public static OwnerRequest WithRating(
-        OwnerRequest cohort,
+    public static Ask WithRating(
+        Ask cohort,
         OwnerTableSource source,
         StudyQuestion question,
         CancellationToken cancellation

@@ -40,13 +40,13 @@ internal sealed partial class DatasetIndex(string state)
     public bool Add(DatasetUse use)
     {
         string json = JsonSerializer.Serialize(use, DatasetJson.Default.DatasetUse);
-        return WriteNew(Path.Combine(_folder, $"{OwnerRequest.IdOf(json)}.json"), $"{json}\n");
+        return WriteNew(Path.Combine(_folder, $"{Ask.IdOf(json)}.json"), $"{json}\n");
     }
 
     /// <summary>Leaves a log out of <see cref="All"/> until it is used again.</summary>
     public void Remove(string beside) => Try(() => File.Delete(EntryOf(beside)));
 
-    private string EntryOf(string beside) => Path.Combine(_folder, $"{OwnerRequest.IdOf(beside)}.txt");
+    private string EntryOf(string beside) => Path.Combine(_folder, $"{Ask.IdOf(beside)}.txt");
 
     private string[] Files(string pattern) => Directory.Exists(_folder) ? Directory.GetFiles(_folder, pattern) : [];
 

@@ -118,7 +118,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (File.Exists(InState))
         {
             // An approval left here may since have been revoked beside the data.
-            Approvals.OfDataset(InState).RevokeAll();
+            Desk.RevokeAll(InState);
         }
 
         // The log comes last, so that a failed attempt is repeated.
@@ -185,7 +185,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (isWritable)
         {
             // If a read-only export later removes the log beside the data, nothing shows which approvals were revoked there.
-            Approvals.OfDataset(InState).RevokeAll();
+            Desk.RevokeAll(InState);
         }
         else
         {
@@ -198,7 +198,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (File.Exists(target) && InUse() != target)
         {
             // The log moves back. An approval left here may since have been revoked in the other place.
-            Approvals.OfDataset(target).RevokeAll();
+            Desk.RevokeAll(target);
             File.SetLastWriteTimeUtc(target, TimeProvider.System.GetUtcNow().UtcDateTime);
         }
 

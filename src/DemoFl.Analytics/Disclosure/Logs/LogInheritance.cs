@@ -37,7 +37,7 @@ internal static class LogInheritance
         CopyMissingFiles(earlier, heir);
 
         // These approvals were given without the inherited answers in view, and may since have been revoked in the other place.
-        Approvals.OfDataset(heir).RevokeAll();
+        Desk.RevokeAll(heir);
 
         // The log comes last, so that the steps above are repeated after a crash.
         DurableFile.Write(heir, merged.Write, Private);

@@ -62,7 +62,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
         Hash256.Of(
             Encoding.UTF8.GetBytes(
                 $"site-change\n{_order.Run}\n{_group}\n{IsMarked(party)}\n{query.MinRows}\n"
-                    + $"{OwnerRequest.IdOf(log.Earlier.Schema)}\n{query.Text}"
+                    + $"{Ask.IdOf(log.Earlier.Schema)}\n{query.Text}"
             )
         );
 

@@ -65,7 +65,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         {
             string title = $"trees on {string.Join(", ", columns.Order(StringComparer.Ordinal))}";
             string rule = $"with earlier answers, trees reveal the totals of {_requests.Told(exposed)}; set an epsilon";
-            var request = new OwnerRequest(RequestKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
+            var request = new Ask(AskKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
             {
                 Details = [$"It was refused: {rule}."],
                 Summary = RequestRatings.OfTrees([.. columns.Order(StringComparer.Ordinal)]),
@@ -120,7 +120,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
     }
 
     /// <summary>The request to adopt the round's parties. It has the same ID at every site.</summary>
-    public OwnerRequest AdoptionRequest(TableQuery query)
+    public Ask AdoptionRequest(TableQuery query)
     {
         string[] before = Answers.LastOrDefault(answer => !IsCurrent(answer) && answer.Text is not null)?.Parties ?? _parties;
         string[] joined = [.. _parties.Except(before)];
@@ -139,7 +139,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         details.Add("Such a question is first tested on a new site's rows alone. If a site has left, it needs an approval of its own.");
         details.Add("Once every owner has approved, the new set is adopted, and the earlier one is retired.");
         string title = $"A changed set of {_parties.Length} sites for exact answers";
-        return new OwnerRequest(RequestKind.Sites, SiteRequests.AdoptionTerms(_group), title)
+        return new Ask(AskKind.Sites, SiteRequests.AdoptionTerms(_group), title)
         {
             Details = [.. details],
             Summary = RequestRatings.OfSites([.. joined.Select(_requests.ShortNameOf)], [.. left.Select(_requests.ShortNameOf)], query),

@@ -29,7 +29,7 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>Whether the owner has approved training with these parties, or their adoption.</summary>
     public bool AreApproved(string[] parties)
     {
-        var adoption = new OwnerRequest(RequestKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "");
+        var adoption = new Ask(AskKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "");
         return source.Consent.IsApproved(RequestOf(parties, "training").Id) || source.Consent.IsApproved(adoption.Id);
     }
 
@@ -80,6 +80,6 @@ internal sealed class SiteRequests(OwnerTableSource source)
 
     private static bool IsCompared(LoggedQuestion question) => question.Sites is not [] && question.Level != ProtectionLevel.Audited.Name();
 
-    private static OwnerRequest RequestOf(string[] parties, string work) =>
-        new(RequestKind.Question, $"question: {work}\nsites: {GroupOf(parties)}\n", $"{work} with a changed set of {parties.Length} sites");
+    private static Ask RequestOf(string[] parties, string work) =>
+        new(AskKind.Question, $"question: {work}\nsites: {GroupOf(parties)}\n", $"{work} with a changed set of {parties.Length} sites");
 }

@@ -6,6 +6,7 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
@@ -77,15 +78,26 @@ internal sealed class ApproveCommand
         return command;
     }
 
-    /// <summary>Whether the owner's argument names a request. Without one, every request is meant.</summary>
-    public static bool IsNamed(ShownRequest shown, string? id) => id is null || id == shown.Request.Id || IsNumberOf(shown, id);
+    /// <summary>The requests or sections that the owner's argument names. Without one, every request is meant.</summary>
+    public static ShownRequest[] Named(ShownRequest[] all, string? id) =>
+        id is null ? all : [.. all.Select(shown => shown.Named(id)).OfType<ShownRequest>().DistinctBy(shown => shown.Digest)];
 
     /// <summary>Records a decision on the version that the owner has read.</summary>
     public static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
     {
-        bool isUnread =
-            state == RequestState.Approved && !IsNumberOf(shown, id) && shown.Place.Approvals.HasChangedSinceShown(shown.Request);
-        return (isUnread ? null : shown.Decide(state, note)) ?? throw Changed(id);
+        if (state == RequestState.Approved && !IsNumberOf(shown, id) && !shown.Request.WasShown)
+        {
+            if (shown.Request.HasChangedSinceShown)
+            {
+                throw Changed(id);
+            }
+
+            // An ID may come from an analyst's message, which says nothing of the options.
+            var unread = shown.Request.Sections.Where(section => section.Ask.IsOptional && section.Ask.Id != id);
+            shown = shown with { Request = new Request([.. shown.Request.Sections.Except(unread)]) { Number = shown.Number } };
+        }
+
+        return shown.Decide(state, note) ?? throw Changed(id);
     }
 
     private static bool IsNumberOf(ShownRequest shown, string id) => shown.Number is { } number && id == $"{number}";
@@ -122,7 +134,7 @@ internal sealed class ApproveCommand
         ShownRequest[] Find()
         {
             var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(_name));
-            return Array.FindAll(RequestsIn(state, [.. places], isOneTable: table is not null), shown => IsNamed(shown, id));
+            return Named(RequestsIn(state, [.. places], isOneTable: table is not null), id);
         }
 
         bool HasArrived() => Array.Exists(Find(), shown => id is not null || shown.IsPending);
@@ -153,7 +165,7 @@ internal sealed class ApproveCommand
 
         // The same terms have the same ID for every dataset, but reveal something else about each.
         if (
-            found.Where(shown => shown.Request.Job is null).Select(shown => shown.Place.Name).Distinct().ToArray()
+            found.Where(shown => shown.Ask.Job is null).Select(shown => shown.Place.Name).Distinct().ToArray()
             is [var one, var other, ..]
         )
         {
@@ -167,7 +179,7 @@ internal sealed class ApproveCommand
     }
 
     /// <summary>A table of another state folder gets no numbers, because the same ones name other requests there.</summary>
-    private static ShownRequest[] RequestsIn(string state, ApprovalPlace[] places, bool isOneTable)
+    private static ShownRequest[] RequestsIn(string state, ConsentPlace[] places, bool isOneTable)
     {
         bool isOfOtherFolder = isOneTable && !HasLog() && !HasCode();
         return isOfOtherFolder ? ShownRequest.Unnumbered(state, places) : ShownRequest.In(state, places);
@@ -181,7 +193,7 @@ internal sealed class ApproveCommand
     {
         found = isChosen ? Array.ConvertAll(found, shown => shown with { Code = CodeReview.Of(shown) }) : found;
         var pending = Array.FindAll(found, shown => shown.IsPending);
-        Array.ForEach(pending, shown => shown.Place.Approvals.MarkShown(shown.Request));
+        Array.ForEach(pending, shown => shown.Request.MarkShown());
         string last = pending is []
             ? TextTable.Printable($"No request waits for approval in {place}.")
             : "Approve a request by its number or ID. To deny it, add --deny, and --note with a reason.";
@@ -213,7 +225,7 @@ internal sealed class ApproveCommand
         return parsed.GetValue(_revoke) ? RequestState.Pending : RequestState.Approved;
     }
 
-    private static IEnumerable<ApprovalPlace> Choose(ApprovalPlaces places, string? table, string? node)
+    private static IEnumerable<ConsentPlace> Choose(ApprovalPlaces places, string? table, string? node)
     {
         if (table is null)
         {

@@ -9,22 +9,25 @@ namespace DemoFl.Cli.Commands;
 /// <summary>A request's code for its reviewer: the difference from the last approved version, and then every file.</summary>
 internal static class CodeReview
 {
+    /// <summary>The section about code; null if the request has none.</summary>
+    public static FiledSection? SectionIn(Request request) => Array.Find(request.Sections, section => section.Ask.Kind == AskKind.Code);
+
     /// <summary>Marks the code as shown; empty for other requests. Each line begins with '+', '-' or a space, and its number.</summary>
     public static RequestSection[] Of(ShownRequest shown)
     {
-        if (shown.Request.Kind != RequestKind.Code)
+        if (SectionIn(shown.Request) is not { } section)
         {
             return [];
         }
 
-        var store = new CodeStore(shown.StateFolder, shown.Place.Name);
-        if (store.Find(shown.Request) is not { } code)
+        var store = new CodeStore(shown.StateFolder, section.Place.Name);
+        if (store.Find(section.Ask) is not { } code)
         {
             return [new("The node's copy of this code is damaged. It is replaced when the job is submitted again.", [])];
         }
 
-        store.MarkShown(shown.Request);
-        return Of(code, store.ApprovedBefore(shown.Request));
+        store.MarkShown(section.Ask);
+        return Of(code, store.ApprovedBefore(section.Decision.Time));
     }
 
     public static RequestSection[] Of(CodeArchive code, CodeArchive? approved)

@@ -10,31 +10,30 @@ internal static class RepeatedRequest
     private const string NoLonger = "No longer: ";
 
     /// <summary>A decision never goes without these lines.</summary>
-    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding", "Also"];
+    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding", "Includes", "Also"];
 
     /// <summary>The approved request that this one repeats, or null.</summary>
-    public static OwnerRequest? EarlierOf(ShownRequest shown)
+    public static Ask? EarlierOf(ShownRequest shown)
     {
-        if (!shown.IsPending || shown.Request.Kind is not (RequestKind.Job or RequestKind.Code))
+        if (!shown.IsPending || shown.Ask.Kind is not (AskKind.Job or AskKind.Code))
         {
             return null;
         }
 
-        var approvals = shown.Place.Approvals;
-        var ofEndedJobs = shown.Request.Job is null ? [] : approvals.Ended.All;
-        var approved = ofEndedJobs.Concat(approvals.All.Where(other => other.State == RequestState.Approved));
-        var newestFirst = approved.Where(other => IsAlike(other, shown.Request)).Reverse();
+        var decisions = Gate.Decisions(shown.Place, shown.Ask.Kind).OrderBy(decision => decision.Time);
+        var approved = decisions.Where(other => other.State is RequestState.Approved or RequestState.Lapsed).Select(other => other.Ask);
+        var newestFirst = approved.Where(other => IsAlike(other, shown.Ask)).Reverse();
 
         // Code is compared with its last version, as its files are. An analyst may alternate between jobs, so the closest one counts.
-        return shown.Request.Job is null ? newestFirst.FirstOrDefault() : newestFirst.MinBy(ChangedLines);
+        return shown.Ask.Job is null ? newestFirst.FirstOrDefault() : newestFirst.MinBy(ChangedLines);
 
-        int ChangedLines(OwnerRequest other) => Difference(shown.Text, other).Details.Sum(section => section.Lines.Length);
+        int ChangedLines(Ask other) => Difference(shown.Text, other).Details.Sum(section => section.Lines.Length);
     }
 
     /// <summary>The lines in which a request differs from an earlier one, and a line that points to the rest.</summary>
-    public static RequestText Difference(RequestText later, OwnerRequest earlier)
+    public static RequestText Difference(RequestText later, Ask earlier)
     {
-        var known = RequestText.Of(earlier);
+        var known = RequestText.Of(new Decision(earlier, RequestState.Approved, Time: default));
         string[] kept = later.Risk == Risk.High ? [.. AlwaysShown, "Advice"] : AlwaysShown;
         var summary = later.Summary.Where(line => kept.Contains(line.Label) || !known.Summary.Contains(line));
         var dropped = known.Summary.ExceptBy(later.Summary.Select(line => line.Label), line => line.Label);
@@ -68,7 +67,7 @@ internal static class RepeatedRequest
         return difference with { Details = [.. changed, firstScreen, .. whole.Details] };
     }
 
-    private static bool IsAlike(OwnerRequest one, OwnerRequest other)
+    private static bool IsAlike(Ask one, Ask other)
     {
         bool isSameWork = one.Job?.Task == other.Job?.Task && one.Job?.Dataset == other.Job?.Dataset;
         return one.Kind == other.Kind && one.Author == other.Author && isSameWork;

@@ -22,7 +22,7 @@ internal static class RequestOutput
         {
             foreach (var shown in requests.Where(shown => !inFull(shown)))
             {
-                output.WriteLine($"{shown.Heading} ({shown.Request.Id})");
+                output.WriteLine($"{shown.Heading} ({shown.Ask.Id})");
                 WriteNote(output, shown);
             }
 
@@ -52,7 +52,7 @@ internal static class RequestOutput
             Array.ForEach(section.Lines, line => WriteCode(output, line));
         }
 
-        WriteLabelled(output, "ID", shown.Request.Id);
+        WriteLabelled(output, "ID", shown.Ask.Id);
         WriteNote(output, shown);
         output.WriteLine();
     }
@@ -97,14 +97,16 @@ internal static class RequestOutput
 
     private static JsonObject ToJson(ShownRequest shown)
     {
-        var request = shown.Request;
+        var request = shown.Ask;
         var text = shown.Text;
         var facts = request.Job is { } job ? FactsOf(job, shown.Place.Name) : FactsOf(request, shown.Place.Name);
+        facts["time"] = shown.Decision.Time;
         facts["state"] = shown.StateName;
         facts["number"] = shown.Number;
         facts["risk"] = $"{text.Risk}".ToLowerInvariant();
         facts["summary"] = JsonOutput.ArrayOf(Array.ConvertAll(text.Summary, line => $"{line.Label}: {line.Text}"));
         facts["note"] = shown.Note;
+        facts["sections"] = new JsonArray([.. shown.Request.Sections.Select(ToJson)]);
         if (shown.Code is not [])
         {
             facts["code"] = JsonSerializer.SerializeToNode(shown.Code, OwnerPage.OwnerPageJson.Default.RequestSectionArray);
@@ -113,15 +115,25 @@ internal static class RequestOutput
         return facts;
     }
 
+    private static JsonObject ToJson(FiledSection section) =>
+        new()
+        {
+            ["id"] = section.Ask.Id,
+            ["kind"] = section.Ask.Kind,
+            ["title"] = section.Ask.Title,
+            ["state"] = ShownRequest.NameOf(section.State),
+            ["optional"] = section.Ask.IsOptional,
+        };
+
     private static JsonObject FactsOf(JobRequest job, string node)
     {
         var facts = JsonSerializer.SerializeToNode(job with { Summary = null }, JobRequestJson.Default.JobRequest)!.AsObject();
-        facts["kind"] = RequestKind.Job;
+        facts["kind"] = AskKind.Job;
         facts["node"] = node;
         return facts;
     }
 
-    private static JsonObject FactsOf(OwnerRequest request, string table)
+    private static JsonObject FactsOf(Ask request, string table)
     {
         var facts = new JsonObject
         {
@@ -130,7 +142,6 @@ internal static class RequestOutput
             ["table"] = table,
             ["title"] = request.Title,
             ["author"] = request.Author,
-            ["time"] = request.Time,
             ["terms"] = request.Terms,
             ["details"] = JsonOutput.ArrayOf(request.Details),
         };

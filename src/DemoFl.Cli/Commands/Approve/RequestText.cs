@@ -26,8 +26,35 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         Columns: []
     );
 
-    public static RequestText Of(OwnerRequest request)
+    /// <summary>The lead's first screen with the worst finding of all sections, and then the details of each.</summary>
+    public static RequestText Of(Request request)
     {
+        var lead = request.Lead;
+        var own = Of(lead.Decision);
+        FiledSection[] others = [.. request.Sections.Except([lead])];
+        if (others is [])
+        {
+            return own;
+        }
+
+        var texts = Array.ConvertAll(others, section => Of(section.Decision));
+        var worst = texts.Prepend(own).MaxBy(text => text.Risk)!;
+        var summary = own.Summary.Where(line => line.Label != "Also").Select(line => line.Label is "Risk" or "Finding" or "Advice" ? worst.LineOf(line.Label) : line);
+        var includes = new RequestLine("Includes", $"{string.Join("; ", others.Select(NameOf))}.");
+        List<RequestSection> details = [new("The job itself", own.LinesBeyond([.. summary])), .. own.Details];
+        foreach (var (section, text) in others.Zip(texts))
+        {
+            string alone = $"To decide on this section alone, use its ID, {section.Ask.Id}.";
+            details.Add(new RequestSection($"Section: {NameOf(section)}", [.. text.LinesBeyond(own.Summary), alone]));
+            details.AddRange(text.Details);
+        }
+
+        return new RequestText(worst.Risk, [.. summary, includes], [.. details.Where(section => section.Lines is not [])]);
+    }
+
+    public static RequestText Of(Decision decision)
+    {
+        var request = decision.Ask;
         var summary = request.Summary ?? Unrated;
         string columns = summary.Columns is [] ? "" : $"; columns {RequestWords.List(summary.Columns, words: 8)}";
 
@@ -36,9 +63,10 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         RequestLine[] lines =
         [
             new("Risk", summary.Worst.Risk == Risk.Unrated ? "not rated" : $"{summary.Worst.Risk}".ToUpperInvariant()),
-            new("Narrowed", NarrowingOf(request)),
+            new("Narrowed", NarrowingOf(decision)),
             new("From", request.Author is "" ? Unstated : RequestWords.Clipped(request.Author, words: 3)),
             new("Purpose", request.Purpose is null or "" ? noPurpose : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
+            new("Changed", decision.WasDenied ? "You have denied an earlier version of this." : summary.Changed ?? ""),
             new("Data", summary.Persons + columns),
             new("Answers", request.Summary is { Answers: "" } ? ExactTotals : summary.Answers),
             new("Finding", summary.Worst.Text),
@@ -47,19 +75,35 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         ];
         RequestSection[] sections =
         [
-            .. request.Job is { } job ? SectionsOf(job) : SectionsOf(request),
+            .. request.Job is { } job ? SectionsOf(job) : SectionsOf(request, decision.Time),
             new("All columns", [string.Join(", ", request.Job?.Columns ?? summary.Columns)]),
-            new("Who could see your site's own part", request.Job?.Guarantee ?? request.Guarantee ?? []),
+            new("Who could see your site's own part", request.Guarantee ?? []),
         ];
         var filledLines = lines.Where(line => line.Text is not "").Select(Plain);
         var filledSections = sections.Select(Plain).Where(section => section.Lines is not []);
         return new RequestText(summary.Worst.Risk, [.. filledLines], [.. filledSections]);
     }
 
-    /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
-    private static string NarrowingOf(OwnerRequest request)
+    private static string NameOf(FiledSection section)
     {
-        if (request.Narrowed is not { } narrowed || ProjectTerms.Find(request.Terms) is not { } terms)
+        string name = section.Ask.Kind switch
+        {
+            AskKind.Code => "a new version of its code",
+            AskKind.Person => $"'{RequestWords.Clipped(section.Ask.Terms, words: 2)}' as the column of persons (optional)",
+            AskKind.Figures => "your site's own figures (optional)",
+            _ => section.Ask.Subject,
+        };
+        return section.State == RequestState.Pending ? name : $"{name}, {ShownRequest.NameOf(section.State)}";
+    }
+
+    private RequestLine LineOf(string label) => Summary.First(line => line.Label == label);
+
+    private string[] LinesBeyond(RequestLine[] shown) => [.. Summary.Except(shown).Select(line => $"{line.Label}: {line.Text}")];
+
+    /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
+    private static string NarrowingOf(Decision decision)
+    {
+        if (decision.Narrowed is not { } narrowed || ProjectTerms.Find(decision.Ask.Terms) is not { } terms)
         {
             return "";
         }
@@ -93,7 +137,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         ];
 
     /// <summary>Details are stored as lines, in which a heading is followed by indented ones.</summary>
-    private static List<RequestSection> SectionsOf(OwnerRequest request)
+    private static List<RequestSection> SectionsOf(Ask request, DateTimeOffset time)
     {
         List<RequestSection> sections = [];
         List<string> loose = [];
@@ -116,7 +160,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
             request.Title,
             Labelled("author", request.Author),
             Labelled("purpose", request.Purpose),
-            $"asked: {request.Time:u}",
+            $"asked: {time:u}",
         ];
         return [new("About this request", [.. loose]), .. sections, new("The request", origin)];
     }

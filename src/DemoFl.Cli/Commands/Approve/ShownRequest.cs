@@ -3,18 +3,15 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary>One version of a request, as the command line and the owner's page show it. A decision holds only for this version.</summary>
-/// <param name="Place">The node, dataset or roster folder.</param>
-/// <param name="Request">The stored request.</param>
-/// <param name="Number">See <see cref="RequestNumbers"/>; null if the state folder cannot store one.</param>
-internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, int? Number)
+/// <param name="Request">The request.</param>
+/// <param name="StateFolder">The state folder whose node logs a decision.</param>
+internal sealed record ShownRequest(Request Request, string StateFolder)
 {
-    /// <summary>The state folder whose node logs a decision.</summary>
-    public required string StateFolder { get; init; }
-
     /// <summary>The person whom the node log names for a decision.</summary>
     public string Decider { get; init; } = CommandLineUser;
 
@@ -23,50 +20,57 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <summary>The code to print with the request. Lists leave it out, because it can be long.</summary>
     public RequestSection[] Code { get; init; } = [];
 
-    /// <summary>Identifies the place and the content, whatever the decision.</summary>
-    public string Digest => RequestNumbers.KeyOf(Place.Name, Request);
+    /// <summary>The node, dataset or roster folder of its lead.</summary>
+    public ConsentPlace Place => Request.Lead.Place;
 
-    /// <summary>Whether it is undecided, and every job that waited for it has ended.</summary>
-    public bool IsWithdrawn { get; init; }
+    public Decision Decision => Request.Lead.Decision;
 
-    public bool IsPending => Request.State == RequestState.Pending && !IsWithdrawn;
+    public Ask Ask => Decision.Ask;
 
-    public string StateName => IsWithdrawn ? "withdrawn" : $"{Request.State}".ToLowerInvariant();
+    public int? Number => Request.Number;
+
+    /// <inheritdoc cref="Request.Digest"/>
+    public string Digest => Request.Digest;
+
+    public bool IsPending => Decision.State == RequestState.Pending;
+
+    public string StateName => NameOf(Decision.State);
 
     /// <summary>False for a roster, own figures or a column of persons, because no message goes back to anyone.</summary>
-    public bool TakesNote => Request.Kind is not (RequestKind.Roster or RequestKind.Figures or RequestKind.Person);
+    public bool TakesNote => Ask is { Kind: not AskKind.Roster, IsOptional: false };
 
-    public string Note => Request.State == RequestState.Denied ? Place.Approvals.NoteOf(Request) : "";
+    public string Note => Decision.Note ?? "";
 
     public string Heading =>
-        RequestWords.Plain($"{(Number is null ? "" : $"Request {Number} for ")}{Place.Name}: {Request.Subject} is {StateName}");
+        RequestWords.Plain($"{(Number is null ? "" : $"Request {Number} for ")}{Place.Name}: {Ask.Subject} is {StateName}");
 
     public RequestText Text => RequestText.Of(Request);
 
     /// <summary>The <see cref="Text"/> without what the owner has approved before; null if the request repeats no other.</summary>
     public RequestText? Difference => RepeatedRequest.EarlierOf(this) is { } earlier ? RepeatedRequest.Difference(Text, earlier) : null;
 
-    /// <summary>The requests of these places of a state folder, in each the oldest first.</summary>
-    public static ShownRequest[] In(string state, IEnumerable<ApprovalPlace> places)
-    {
-        var all = Unnumbered(state, places);
-        string[] keys = Array.ConvertAll(all, shown => shown.Digest);
-        var numbers = new RequestNumbers(state).Assign(keys);
-        return [.. all.Zip(keys, Numbered)];
+    public static string NameOf(RequestState state) => $"{state}".ToLowerInvariant();
 
-        ShownRequest Numbered(ShownRequest shown, string key) => shown with { Number = NumberOf(key) };
-        int? NumberOf(string key) => numbers.TryGetValue(key, out int number) ? number : null;
+    /// <summary>The requests of these places of a state folder, in each the oldest first.</summary>
+    public static ShownRequest[] In(string state, IEnumerable<ConsentPlace> places)
+    {
+        var desk = new Desk(state);
+        return Array.ConvertAll(desk.Numbered(desk.RequestsIn(places)), request => new ShownRequest(request, state));
     }
 
-    public static ShownRequest[] Unnumbered(string state, IEnumerable<ApprovalPlace> places)
-    {
-        var all =
-            from place in places
-            from request in place.Approvals.All
-            select new ShownRequest(place, request, null) { StateFolder = state, IsWithdrawn = place.Approvals.IsWithdrawn(request) };
+    public static ShownRequest[] Unnumbered(string state, IEnumerable<ConsentPlace> places) =>
+        Array.ConvertAll(new Desk(state).RequestsIn(places), request => new ShownRequest(request, state));
 
-        // A question that has passed in a project was never put to the owner.
-        return [.. all.Where(shown => shown.Request is not { State: RequestState.Approved, PassedAt: not null })];
+    /// <summary>The request if an ID is its own, that section alone if it is a section's, and otherwise null.</summary>
+    public ShownRequest? Named(string id)
+    {
+        if (id == Ask.Id || id == $"{Number}")
+        {
+            return this;
+        }
+
+        var section = Array.Find(Request.Sections, other => other.Ask.Id == id);
+        return section is null ? null : this with { Request = new Request([section]) };
     }
 
     public ShownRequest? Approve() => Decide(RequestState.Approved);
@@ -79,7 +83,27 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
     /// <exception cref="FormatException">The note cannot be sent.</exception>
     public ShownRequest? Decide(RequestState state, string note = "")
     {
-        if (state == RequestState.Approved && Place.Approvals.IsWithdrawn(Request))
+        if (state == RequestState.Approved)
+        {
+            RequireApprovable();
+        }
+
+        return new Desk(StateFolder).Decide(Request, state, note, Log) is { } decided ? this with { Request = decided } : null;
+
+        bool Log(FiledSection section, Func<bool> apply)
+        {
+            var ask = section.Ask;
+            string subject = ask.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : ask.Title;
+            string title = RequestWords.Plain($"Request {Number?.ToString() ?? ask.Id} for {Path.GetFileName(section.Place.Name)}: {subject}");
+            string outcome = state == RequestState.Pending ? "revoked" : NameOf(state);
+            var decision = new OwnerDecision(section.Place.Name, ask.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow());
+            return DecisionLog.Make(StateFolder, decision, apply);
+        }
+    }
+
+    private void RequireApprovable()
+    {
+        if (Gate.LastDecision(Place, Ask.Id)?.State == RequestState.Withdrawn)
         {
             throw new CliException(
                 "The request is withdrawn, because its job has ended. It returns if the analyst submits or resumes the job. "
@@ -87,22 +111,9 @@ internal sealed record ShownRequest(ApprovalPlace Place, OwnerRequest Request, i
             );
         }
 
-        if (state == RequestState.Approved && Request.Kind == RequestKind.Code)
+        if (CodeReview.SectionIn(Request) is { } code && !new CodeStore(StateFolder, code.Place.Name).WasShown(code.Ask))
         {
-            var store = new CodeStore(StateFolder, Place.Name);
-            if (!store.WasShown(Request))
-            {
-                throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
-            }
+            throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
         }
-
-        var decided = this with { Request = Request with { State = state }, IsWithdrawn = false };
-        string subject = Request.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : Request.Title;
-        string title = RequestWords.Plain(
-            $"Request {(Number is null ? Request.Id : Number)} for {Path.GetFileName(Place.Name)}: {subject}"
-        );
-        string outcome = decided.IsPending ? "revoked" : decided.StateName;
-        var decision = new OwnerDecision(Place.Name, Request.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow());
-        return DecisionLog.Make(StateFolder, decision, () => Place.Approvals.Decide(Request, state, note)) ? decided : null;
     }
 }

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Configuration;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
+using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Commands;
@@ -106,7 +107,7 @@ internal sealed class KeysInstall
             throw new CliException($"There is no {name}.key in {source}. Put it there, or correct --name.");
         }
 
-        RunPlace.Make(target, "--out");
+        OptionFolder.Make(target, "--out");
         string[] files = [.. Endings.Select(e => name + e).Where(f => File.Exists(Path.Combine(source, f)) && isWanted(f))];
         foreach (string file in files)
         {

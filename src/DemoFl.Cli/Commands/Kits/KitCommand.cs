@@ -4,6 +4,7 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Kits;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
@@ -81,7 +82,7 @@ internal sealed class KitCommand
     private void Request(ParseResult parsed)
     {
         var folder = new KitFolder(parsed.GetValue(_folder)!.FullName, parsed.GetRequiredValue(_name));
-        RunPlace.Make(parsed.GetValue(_folder)!.FullName, "--folder");
+        OptionFolder.Make(parsed.GetValue(_folder)!.FullName, "--folder");
         string fingerprint = folder.Request(parsed.GetValue(_kind)).Fingerprint();
         Facts.Write(parsed, _json, new JsonObject { ["request"] = folder.RequestPath, ["fingerprint"] = fingerprint }, output =>
         {

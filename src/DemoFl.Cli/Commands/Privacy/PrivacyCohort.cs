@@ -54,27 +54,26 @@ internal sealed class PrivacyCohort
         string book = Path.Exists(table)
             ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
             : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
-        var approvals = Approvals.OfDataset(new DisclosureLogPlace(book, parsed.GetValue(_state)!.FullName).InUse());
-        var place = new ApprovalPlace(table, approvals);
+        var place = ConsentPlace.OfDataset(table, new DisclosureLogPlace(book, parsed.GetValue(_state)!.FullName).InUse());
         Decide(parsed, place, parsed.GetValue(_approve), RequestState.Approved);
         Decide(parsed, place, parsed.GetValue(_revoke), RequestState.Pending);
 
-        var cohorts = approvals.OfKind(RequestKind.Cohort).ToList();
+        var cohorts = Gate.Decisions(place, AskKind.Cohort).ToList();
         var listed = cohorts.Select(c => new JsonObject
         {
-            ["id"] = c.Id,
+            ["id"] = c.Ask.Id,
             ["approved"] = c.State == RequestState.Approved,
-            ["terms"] = c.Terms,
+            ["terms"] = c.Ask.Terms,
         });
         var texts = cohorts.Select(c =>
-            $"{c.Id}: {(c.State == RequestState.Approved ? "approved" : "not approved")}\n{c.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
+            $"{c.Ask.Id}: {(c.State == RequestState.Approved ? "approved" : "not approved")}\n{c.Ask.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
         );
         Facts.Write(parsed, _json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
             output.WriteLine(string.Join("\n\n", texts.DefaultIfEmpty("No cohort has been requested.")))
         );
     }
 
-    private void Decide(ParseResult parsed, ApprovalPlace place, string? cohort, RequestState state)
+    private void Decide(ParseResult parsed, ConsentPlace place, string? cohort, RequestState state)
     {
         if (cohort is null)
         {
@@ -86,13 +85,13 @@ internal sealed class PrivacyCohort
         {
             string terms = new CohortFile(file).Terms()
                 ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
-            var inAdvance = OwnerRequest.OfCohort(terms);
-            place.Approvals.Submit(inAdvance);
+            var inAdvance = Ask.OfCohort(terms);
+            Gate.Silent.Decide(new Section(place, inAdvance));
             cohort = inAdvance.Id;
         }
 
-        var request = place.Approvals.OfKind(RequestKind.Cohort).FirstOrDefault(known => known.Id == cohort)
+        var request = Gate.Decisions(place, AskKind.Cohort).FirstOrDefault(known => known.Ask.Id == cohort)
             ?? throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
-        new ShownRequest(place, request, Number: null) { StateFolder = parsed.GetValue(_state)!.FullName }.Decide(state);
+        new ShownRequest(new Request([new FiledSection(place, request)]), parsed.GetValue(_state)!.FullName).Decide(state);
     }
 }

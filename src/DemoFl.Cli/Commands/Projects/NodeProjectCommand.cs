@@ -4,6 +4,7 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands.Projects;
 
@@ -68,10 +69,11 @@ internal sealed class NodeProjectCommand
         json["used"] = ProjectOutput.ToJson(project.ReadUse());
         json["workspace"] = stewarded.ReadWorkspace() is { } workspace ? ToJson(workspace) : null;
         json["findings"] = new JsonArray([.. project.ReadFindings().Select(ToJson)]);
+        json["refusals"] = new JsonArray([.. project.ReadRefusals().Select(RefusalToJson)]);
         return json;
     }
 
-    private static JsonObject ToJson(Hosting.Projects.OwnedWorkspace workspace) =>
+    private static JsonObject ToJson(OwnedWorkspace workspace) =>
         new() { ["bytes"] = workspace.Bytes, ["keptColumns"] = workspace.Columns is { } names ? JsonOutput.ArrayOf(names) : null };
 
     private static JsonObject ToJson(AskedQuestion asked) =>
@@ -81,6 +83,15 @@ internal sealed class NodeProjectCommand
             ["author"] = asked.Author,
             ["question"] = asked.Text,
             ["finding"] = asked.Finding,
+        };
+
+    private static JsonObject RefusalToJson(AskedQuestion asked) =>
+        new()
+        {
+            ["time"] = asked.Time,
+            ["author"] = asked.Author,
+            ["question"] = asked.Text,
+            ["reason"] = asked.Refusal,
         };
 
     private static string StateOf(StewardedProject stewarded) => stewarded.StateAt(TimeProvider.System.GetUtcNow());
@@ -103,9 +114,15 @@ internal sealed class NodeProjectCommand
 
         var findings = project.ReadFindings().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Finding}");
         string heading = TextTable.Printable(
-            $"{project.Request.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}"
+            $"{project.Decision.Ask.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}"
         );
-        string[] lines = [.. ProjectWords.Section(heading, terms), .. ProjectWords.Section("Findings that have passed unasked:", findings)];
+        var refusals = project.ReadRefusals().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Refusal}");
+        string[] lines =
+        [
+            .. ProjectWords.Section(heading, terms),
+            .. ProjectWords.Section("Findings that have passed unasked:", findings),
+            .. ProjectWords.Section("Refused by your terms and limits:", refusals),
+        ];
         Array.ForEach(lines, output.WriteLine);
     }
 
@@ -152,7 +169,7 @@ internal sealed class NodeProjectCommand
     private static StewardedProject[] Find(string state, string? name)
     {
         var all = StewardedProject.In(ShownRequest.In(state, new ApprovalPlaces(state).All()));
-        return Array.FindAll(all, found => found.Project.Terms.Name == name || ApproveCommand.IsNamed(found.Shown, name));
+        return Array.FindAll(all, found => found.Project.Terms.Name == name || name is null || name == found.Project.Id || name == $"{found.Shown.Number}");
     }
 
     /// <summary>Ending covers every version of a name, because an earlier one that stayed approved would let the analyst go on.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Consent;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 

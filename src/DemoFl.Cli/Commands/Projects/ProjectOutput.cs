@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Privacy;
 using DemoFl.V1;
 

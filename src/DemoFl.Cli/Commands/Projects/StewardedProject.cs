@@ -2,9 +2,9 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands.Projects;
 
@@ -17,21 +17,15 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     public static StewardedProject[] In(IEnumerable<ShownRequest> requests) =>
         [
             .. from shown in requests
-            let project = OwnedProject.Of(shown.Place.Approvals, shown.Request)
+            let first = shown.Request.Sections[0]
+            let project = OwnedProject.Of(first.Place, first.Decision)
             where project is not null
             select new StewardedProject(shown, project),
         ];
 
     /// <summary>Its state for the owner: pending, withdrawn, approved, denied, ended or expired.</summary>
-    public string StateAt(DateTimeOffset now)
-    {
-        if (Project.IsEnded)
-        {
-            return "ended";
-        }
-
-        return Project.Scope.HasEndedAt(now) ? "expired" : Shown.StateName;
-    }
+    public string StateAt(DateTimeOffset now) =>
+        Project.Scope.HasEndedAt(now) && Project.Decision.State != RequestState.Ended ? "expired" : ShownRequest.NameOf(Project.Decision.State);
 
     /// <summary>Changes the scope within the proposed terms. That holds for running jobs too, from their next answer.</summary>
     /// <param name="changes">Each <c>key=value</c>, with one of <see cref="ProjectFile.OwnerKeys"/>.</param>
@@ -58,7 +52,7 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
 
         void Apply()
         {
-            if (!DecisionLog.Make(Shown.StateFolder, decision, () => Project.Approvals.Narrow(Project.Request, scope)))
+            if (!DecisionLog.Make(Shown.StateFolder, decision, () => Project.Narrow(scope)))
             {
                 throw Gone();
             }
@@ -70,10 +64,14 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
 
     /// <summary>Null if the project stores nothing at the sites.</summary>
     public OwnedWorkspace? ReadWorkspace() =>
-        Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Request.Id) : null;
+        Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Id) : null;
 
-    /// <summary>Denies the project, which ends its running jobs.</summary>
-    public void End() => _ = Shown.Deny(OwnedProject.EndNote) ?? throw Gone();
+    /// <summary>Ends the project, and with it its running jobs.</summary>
+    public void End()
+    {
+        var alone = new Request([new FiledSection(Project.Place, Project.Decision)]) { Number = Shown.Number };
+        _ = (Shown with { Request = alone }).Decide(RequestState.Ended) ?? throw Gone();
+    }
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");
 
@@ -85,15 +83,15 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
         bool Apply()
         {
             change();
-            OwnedWorkspace.Empty(Shown.StateFolder, Project.Request.Id);
+            OwnedWorkspace.Empty(Shown.StateFolder, Project.Id);
             return true;
         }
     }
 
     private OwnerDecision Decision(string action, string subject)
     {
-        string title = RequestWords.Plain($"{Project.Request.Title} for {Path.GetFileName(Shown.Place.Name)}: {subject}");
+        string title = RequestWords.Plain($"{Project.Decision.Ask.Title} for {Path.GetFileName(Shown.Place.Name)}: {subject}");
         var now = TimeProvider.System.GetUtcNow();
-        return new OwnerDecision(Shown.Place.Name, Project.Request.Id, title, action, Shown.Decider, Note: "", now);
+        return new OwnerDecision(Shown.Place.Name, Project.Id, title, action, Shown.Decider, Note: "", now);
     }
 }

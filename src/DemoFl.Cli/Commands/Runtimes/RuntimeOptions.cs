@@ -4,6 +4,7 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
@@ -57,7 +58,7 @@ internal sealed class RuntimeOptions
     private static string LabelOf(ParseResult parsed)
     {
         string keys = parsed.GetValue<DirectoryInfo>(Flags.Keys)!.FullName;
-        return OwnerRequest.IdOf($"{Environment.MachineName}\n{keys}\n{parsed.GetValue<string>(Flags.Name)}");
+        return Ask.IdOf($"{Environment.MachineName}\n{keys}\n{parsed.GetValue<string>(Flags.Name)}");
     }
 
     /// <summary>The message never quotes a value, which may be a secret.</summary>

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using DemoFl.Cli.Commands.Job;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Stats;

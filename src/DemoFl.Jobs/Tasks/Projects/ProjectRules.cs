@@ -23,8 +23,21 @@ internal sealed record ProjectJob(Declaration Declaration, string Dataset, int K
         TaskRegistry.Answering(Declaration) switch
         {
             _ when Declaration.IsAllowedByDefault => ProjectWork.Training,
+
+            // In a project, each question of a study is announced as a plan.
+            StudyTask => null,
+            var task => WorkOf(task),
+        };
+
+    /// <summary>The tasks of a kind of work that a policy's list of subjects can rule out.</summary>
+    public static IEnumerable<string> TasksOf(ProjectWork work) =>
+        TaskRegistry.All.Where(task => WorkOf(task) == work && task is not PlanTask).Select(task => task.Name);
+
+    private static ProjectWork? WorkOf(JobTask? task) =>
+        task switch
+        {
             TreesTask => ProjectWork.Training,
-            PlanTask or StatisticsTask => ProjectWork.Studies,
+            PlanTask or StudyTask or StatisticsTask => ProjectWork.Studies,
             FunctionsTask => ProjectWork.Functions,
             _ => null,
         };

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -11,18 +12,14 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="Book">Locates the log.</param>
 /// <param name="MinRows">The owner's minimum row count m.</param>
-/// <param name="Author">The job's author; empty if unknown.</param>
 /// <param name="HeldOut">The number of this party's persons who are not trained on.</param>
-internal sealed record PreparationLog(Func<string> Book, int MinRows, string Author, int HeldOut = 0)
+internal sealed record PreparationLog(Func<string> Book, int MinRows, int HeldOut = 0)
 {
     /// <summary>Whether a filter chose the rows. Level strict then adds noise: its exact sums are only over approved cohorts.</summary>
     public bool IsFiltered { get; init; }
 
-    /// <inheritdoc cref="OwnerTableSource.Purpose"/>
-    public string Purpose { get; init; } = "";
-
-    /// <inheritdoc cref="OwnerTableSource.HasTwoSites"/>
-    public bool HasTwoSites { get; init; }
+    /// <summary>The job's gate; null to keep the dataset's own.</summary>
+    public Gate? Gate { get; init; }
 
     /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
     public Func<string, string?> NameOfSite { get; init; } = _ => null;
@@ -31,20 +28,12 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     public OwnerTableSource ForJob(OwnerTableSource dataset) =>
         dataset with
         {
-            Author = Author,
-            Purpose = Purpose,
+            Gate = Gate ?? dataset.Gate,
             NameOfSite = NameOfSite,
-            HasTwoSites = HasTwoSites,
             HasPrivateJobs = HasPrivateJobs,
-            Project = Project,
-            Await = Await,
         };
 
-    /// <inheritdoc cref="OwnerTableSource.Project"/>
-    public Analytics.Projects.ProjectConsent? Project { get; init; }
-
-    /// <inheritdoc cref="OwnerTableSource.Await"/>
-    public Action<PendingDecision>? Await { get; init; }
+    private string Author => Gate?.Author ?? "";
 
     /// <inheritdoc cref="OwnerTableSource.HasPrivateJobs"/>
     public Func<bool> HasPrivateJobs { get; init; } = () => false;
@@ -114,7 +103,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         var kept = SketchKeptRows(task, rows, book);
         string text = $"training where {task.Filter!.Text}";
         var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [kept]);
-        bool refusesClose = level != ProtectionLevel.Audited || Project is not null;
+        bool refusesClose = level != ProtectionLevel.Audited || Gate?.Project is not null;
         ExactGroup.Enter(() => book.EnterFilter(question, refusesClose));
     }
 

@@ -11,6 +11,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Code;

@@ -1,12 +1,12 @@
 using DemoFl.Consent;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Sites;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Code;

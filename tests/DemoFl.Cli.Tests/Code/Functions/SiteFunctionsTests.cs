@@ -91,7 +91,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         job = await federation.AttachAsync(1);
         await job.SkipStoredAsync(default);
         var third = FaultAsync(job, Summed("total"));
-        var details = (await federation.PendingAsync(3))[0].Request.Job!.Reveals;
+        var details = (await federation.PendingAsync(3))[0].Ask.Job!.Reveals;
         Assert.Contains("The job is resumed, and has used 2 calls and 2 numbers.", details);
         await federation.ApproveAsync();
         Assert.Equal(CallFault.Limit, await third);
@@ -169,7 +169,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Assert.Equal(TotalAge, NumberIn((await call).Value));
 
         await UntilDaemonsAsync(3);
-        federation.Requests.First(request => request.Request.Kind == RequestKind.Code).Revoke();
+        federation.Requests.First(request => request.Ask.Kind == AskKind.Code).Revoke();
         await UntilDaemonsAsync(2);
         await job.CloseAsync();
         await UntilDaemonsAsync(0);

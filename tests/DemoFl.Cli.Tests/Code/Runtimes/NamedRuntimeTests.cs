@@ -1,12 +1,12 @@
 using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;
 
@@ -85,12 +85,12 @@ public sealed class NamedRuntimeTests : RuntimeFolderTests
         var store = new CodeStore(Folder["state"], Folder["rows"]);
         var requests = data.InEachRuntime().Select(each => CodeRequest.Of(code, new(), each.Code)).ToArray();
         store.Keep(code);
-        store.Approvals.Submit(requests[0]);
-        store.Approvals.Decide(store.Approvals.Find(requests[0])!, RequestState.Approved);
+        store.Place.Approvals.Submit(requests[0]);
+        store.Place.Approvals.Decide(store.Place.Approvals.Find(requests[0])!, RequestState.Approved);
 
-        store.Approvals.Submit(requests[2]);
+        store.Place.Approvals.Submit(requests[2]);
 
-        Assert.Equal([true, true, false], requests.Select(store.Approves));
+        Assert.Equal([true, true, false], requests.Select(ask => Consent.Gate.Silent.Covers(new Section(store.Place, ask))));
         Assert.Equal(code.Hash, store.Find(requests[2])!.Hash);
     }
 

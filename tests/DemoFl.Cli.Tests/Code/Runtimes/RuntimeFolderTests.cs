@@ -1,4 +1,5 @@
 using DemoFl.Hosting.Nodes;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;
 

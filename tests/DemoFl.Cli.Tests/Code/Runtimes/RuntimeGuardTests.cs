@@ -1,6 +1,7 @@
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -2,7 +2,7 @@ using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Functions;
-using DemoFl.Hosting.Projects;
+using DemoFl.Hosting.Remote;
 using DemoFl.Jobs;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Standby;

@@ -9,6 +9,7 @@ using DemoFl.Node.Rounds;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
+using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Projects.Histories;

@@ -3,6 +3,7 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Cli.Tests.Projects.Histories;
@@ -50,7 +51,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
     private ShownRequest[] Requests => ShownRequest.Unnumbered(State, new ApprovalPlaces(State).All());
 
     /// <summary>A node that took a job on another dataset would ask about the project again, and the owner would decide alike.</summary>
-    private StewardedProject[] Projects => StewardedProject.In(Requests.Where(shown => shown.Request.Terms == _server.Terms.Text));
+    private StewardedProject[] Projects => StewardedProject.In(Requests.Where(shown => shown.Ask.Terms == _server.Terms.Text));
 
     public static async Task<ProjectHistory> RunAsync(Step[] steps)
     {
@@ -178,10 +179,10 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
     private ShownRequest? RequestToDeny(Step denial)
     {
-        return _job is { Step.IsInvented: false } ? Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Request)) : null;
+        return _job is { Step.IsInvented: false } ? Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Ask)) : null;
 
-        bool IsMeant(OwnerRequest request) =>
-            denial.HasFilter ? request.Kind == RequestKind.Filter : request.Terms == _job.Offer.Terms.Plan;
+        bool IsMeant(Ask request) =>
+            denial.HasFilter ? request.Kind == AskKind.Filter : request.Terms == _job.Offer.Terms.Plan;
     }
 
     private async Task ApplyAsync(Step step)
@@ -232,8 +233,8 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
         // The owner approves no other project, and no job outside this one.
         bool IsOfTheProject(ShownRequest shown) =>
-            shown is { IsPending: true, Request.Kind: not RequestKind.Project }
-            && (shown.Request.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
+            shown is { IsPending: true, Ask.Kind: not AskKind.Project }
+            && (shown.Ask.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
     }
 
     private static void TryToApprove(StewardedProject project)
@@ -242,7 +243,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
         {
             project.Shown.Approve();
         }
-        catch (CliException) when (project.Shown.IsWithdrawn)
+        catch (CliException) when (project.Shown.Decision.State == RequestState.Withdrawn)
         {
             // The model expects no answer after this approval either.
         }

@@ -1,6 +1,6 @@
 using System.Text;
-using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 
 namespace DemoFl.Fuzz;
 

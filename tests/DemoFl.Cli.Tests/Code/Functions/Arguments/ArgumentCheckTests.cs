@@ -1,7 +1,7 @@
 using DemoFl.Functions;
-using DemoFl.Hosting.Code;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Jobs;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -55,7 +55,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
 
     private static async Task<string> RequestAsync(FunctionsFederation federation)
     {
-        var text = (await federation.PendingAsync(6)).First(shown => shown.Request.Job is not null).Text;
+        var text = (await federation.PendingAsync(6)).First(shown => shown.Ask.Job is not null).Text;
         return string.Join('\n', text.Summary.Select(line => line.Text).Concat(text.Details.SelectMany(section => section.Lines)));
     }
 

@@ -1,0 +1,203 @@
+namespace DemoFl.Consent;
+
+/// <summary>
+/// The only place that decides whether a job has its owner's consent. A task describes what it wants as asks, and gets a
+/// <see cref="Verdict"/>: a denial, one request with everything that is still open, or no objection. Thread-safe.
+/// </summary>
+internal sealed record Gate
+{
+    /// <summary>The gate of a command or a test, which tells nobody of a request.</summary>
+    public static Gate Silent { get; } = new();
+
+    /// <summary>The job's author as the server names it; empty if unknown.</summary>
+    public string Author { get; init; } = "";
+
+    /// <summary>The job's purpose; empty if it has none.</summary>
+    public string Purpose { get; init; } = "";
+
+    /// <summary>Whether the job's sums may have only two sites, which its requests then say.</summary>
+    public bool HasTwoSites { get; init; }
+
+    /// <summary>The job's project, which the owner need not have approved; or null.</summary>
+    public ProjectGrant? Project { get; init; }
+
+    /// <summary>The job; null for an ask of the node itself, or of an institution.</summary>
+    public AskingJob? Job { get; init; }
+
+    /// <summary>Numbers and announces the requests; null for nobody.</summary>
+    public NodeRequests? Requests { get; init; }
+
+    /// <summary>An ask with the job's author and purpose, and with the finding of two sites if it applies.</summary>
+    public Ask Stamped(Ask ask) =>
+        ask with
+        {
+            Author = Author,
+            Purpose = Purpose,
+            Summary = HasTwoSites && ask.Summary is { } summary ? TwoSites.AddTo(summary) : ask.Summary,
+        };
+
+    /// <summary>Judges a job's asks together. Unless one is denied, those without a grant join the job's request.</summary>
+    /// <exception cref="Learning.NoAnswerException">The approval of the job's project no longer holds.</exception>
+    public Verdict Decide(params Section[] sections)
+    {
+        var open = Array.FindAll(sections, section => !IsGranted(section));
+        if (open is [])
+        {
+            return new Verdict([]);
+        }
+
+        using var listing = Job is null ? null : Requests?.Lock();
+        Objection[] denials = [.. open.Select(DenialOf).OfType<Objection>()];
+        if (Array.Exists(denials, denial => denial.Blocks))
+        {
+            return new Verdict(denials);
+        }
+
+        Section[] undecided = [.. open.Except(denials.Select(denial => denial.Section))];
+        Section[] filed = [.. undecided, .. Requests?.TakeHeld(Job) ?? []];
+        Requests?.List(Job, filed);
+        var added = Array.FindAll(filed, File);
+        var request = filed is [] ? null : Requests?.Announce(filed[0], Job, isNew: added is not []);
+
+        // The owner may have approved since the sections were judged.
+        var waiting = undecided.Select(section => new Objection(section, LastDecision(section.Place, section.Ask.Id)!));
+        return new Verdict([.. waiting.Where(objection => objection.Decision.State != RequestState.Approved), .. denials], request);
+    }
+
+    /// <summary>The same in a round. If the job waits, the node then leaves the run instead of declining, so that other jobs go on.</summary>
+    public Verdict DecideInRound(params Section[] sections)
+    {
+        var verdict = Decide(sections);
+        if (verdict.Blocking is { IsDenial: false, Section.IsAwaited: true })
+        {
+            Requests?.Await(Job!, verdict);
+        }
+
+        return verdict;
+    }
+
+    /// <summary>Leaves an optional ask for the owner. While the job's request is being put together, it becomes a part of that.</summary>
+    public void Mention(Section section)
+    {
+        if (Requests?.Hold(Job, section) != true)
+        {
+            Decide(section);
+        }
+    }
+
+    /// <summary>The grant under an ask's ID, for any version of the data; null if there is none.</summary>
+    public Grant? GrantOf(ConsentPlace place, string id) => GrantIn(LastDecision(place, id));
+
+    /// <summary>Whether a stored grant covers a section. Nothing is asked.</summary>
+    public bool Covers(Section section) => GrantOf(section.Place, section.Ask.Id)?.Covers(section.Ask) == true;
+
+    /// <summary>The last decision under an ask's ID, from which a task words the difference; null if it was never asked.</summary>
+    public static Decision? LastDecision(ConsentPlace place, string id) => new DecisionStore(place).Find(id);
+
+    /// <summary>The same for all asks of one <see cref="AskKind"/>, oldest first.</summary>
+    public static IEnumerable<Decision> Decisions(ConsentPlace place, string kind) =>
+        new DecisionStore(place).All.Where(decision => decision.Ask.Kind == kind);
+
+    /// <summary>Deletes decisions that later events have made void, so that the same ask is put to the owner again.</summary>
+    public static void Forget(ConsentPlace place, Func<Decision, bool> isVoid) => new DecisionStore(place).RemoveAll(isVoid);
+
+    private static Objection? DenialOf(Section section)
+    {
+        var store = new DecisionStore(section.Place);
+        if (store.Find(section.Ask.Id) is { IsRefusal: true } own && own.Ask.Version == section.Ask.Version)
+        {
+            return new Objection(section, own);
+        }
+
+        var repeated = section.Repeats.Select(store.Find).FirstOrDefault(other => other is { IsRefusal: true });
+        return repeated is null ? null : new Objection(section, repeated);
+    }
+
+    /// <summary>The owner may have lowered the risk at which a project has approved a plan for her.</summary>
+    private Grant? GrantIn(Decision? decision)
+    {
+        if (decision is not { State: RequestState.Approved } || (decision.PassedAt is { } risk && Project?.Accepts(risk) == false))
+        {
+            return null;
+        }
+
+        return new Grant(decision.Ask, decision.Narrowed);
+    }
+
+    private bool IsGranted(Section section)
+    {
+        var stored = LastDecision(section.Place, section.Ask.Id);
+        bool isCovered = GrantIn(stored)?.Covers(section.Ask) == true;
+        if (isCovered && stored!.PassedAt is null)
+        {
+            return true;
+        }
+
+        // A project speaks for the owner only where she has not spoken herself.
+        if (stored is { IsRefusal: true } or { WasDenied: true } || DenialOf(section) is not null)
+        {
+            return false;
+        }
+
+        return isCovered || PassesInProject(section, stored);
+    }
+
+    private bool PassesInProject(Section section, Decision? stored)
+    {
+        var ask = section.Ask;
+        if (Project is null || ask.Kind != AskKind.Plan)
+        {
+            return Project?.Passes(ask) == true;
+        }
+
+        // A plan that was once put to the owner stays hers. One that passes is stored, to be compared with later answers.
+        if (stored?.Ask.Covers(ask) == true || !Project.Passes(ask))
+        {
+            return false;
+        }
+
+        var passed = new Decision(ask, RequestState.Approved, TimeProvider.System.GetUtcNow()) { PassedAt = ask.PassesAt };
+        return new DecisionStore(section.Place).Update(ask.Id, known => known is { IsRefusal: true } ? null : passed);
+    }
+
+    /// <summary>Makes a section pending, and returns whether it is new to the owner.</summary>
+    private bool File(Section section)
+    {
+        var (place, ask) = section;
+        var store = new DecisionStore(place);
+        if (!store.Update(ask.Id, known => Stands(known, ask) ? null : PendingAfter(known, section)))
+        {
+            return false;
+        }
+
+        // Another announcement under a job's number ends the approval of the earlier one.
+        store.RemoveAll(other => ask.Job is { } job && other.Ask.Job?.Job == job.Job && other.Ask.Id != ask.Id && !other.IsOver);
+        store.Prune();
+        return true;
+    }
+
+    private bool Stands(Decision? known, Ask ask) =>
+        known switch
+        {
+            { IsRefusal: true } => known.Ask.Version == ask.Version,
+            { State: RequestState.Approved } => GrantIn(known)?.Covers(ask) == true,
+            { State: RequestState.Pending } => known.Ask.Covers(ask) && (known.Ask.Summary is not null || ask.Summary is null),
+            _ => false,
+        };
+
+    private static Decision PendingAfter(Decision? known, Section section) =>
+        new(section.Ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
+        {
+            WasDenied = known is { IsRefusal: true } or { WasDenied: true },
+            Narrowed = known?.Narrowed ?? OwnedProject.InheritedScope(section),
+        };
+}
+
+/// <summary>A job at one node.</summary>
+/// <param name="Run">Its run id.</param>
+/// <param name="Number">Its number in a service's queue; 0 elsewhere.</param>
+internal sealed record AskingJob(string Run, uint Number)
+{
+    /// <summary>Whether a request that arises in a round makes it wait. Otherwise it fails, and its analyst asks again.</summary>
+    public bool WaitsInRounds { get; init; }
+}

@@ -1,0 +1,67 @@
+using DemoFl.Privacy;
+
+namespace DemoFl.Consent;
+
+/// <summary>One version of a project as an owner's files have it, for her commands and page, and for the node's report.</summary>
+/// <param name="Place">The place of its dataset.</param>
+/// <param name="Decision">Her decision.</param>
+/// <param name="Terms">The terms as they were proposed.</param>
+internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, ProjectTerms Terms)
+{
+    public string Id => Decision.Ask.Id;
+
+    /// <summary>The terms that hold here.</summary>
+    public ProjectScope Scope => Terms.Scope.Within(Decision.Narrowed ?? Terms.Scope);
+
+    /// <summary>Whether the owner's approval stands, also after the project's last day.</summary>
+    public bool IsApproved => Decision.State == RequestState.Approved;
+
+    /// <summary>Null unless the decision is on a project whose terms can be read.</summary>
+    public static OwnedProject? Of(ConsentPlace place, Decision? decision) =>
+        decision is { Ask.Kind: AskKind.Project } && ProjectTerms.Find(decision.Ask.Terms) is { } terms ? new(place, decision, terms) : null;
+
+    public static OwnedProject? Find(ConsentPlace place, string id) => Of(place, Gate.LastDecision(place, id));
+
+    /// <summary>The versions of a project's name, oldest first.</summary>
+    public static OwnedProject[] VersionsOf(ConsentPlace place, string name)
+    {
+        var projects = Gate.Decisions(place, AskKind.Project).Select(decision => Of(place, decision)).OfType<OwnedProject>();
+        return [.. projects.Where(project => project.Terms.Name == name)];
+    }
+
+    /// <summary>The scope with which a new version of a project starts; null if its owner has not narrowed an earlier one.</summary>
+    public static ProjectScope? InheritedScope(Section proposal)
+    {
+        if (proposal.Ask.Kind != AskKind.Project || ProjectTerms.Find(proposal.Ask.Terms) is not { } terms)
+        {
+            return null;
+        }
+
+        if (Array.FindLast(VersionsOf(proposal.Place, terms.Name), version => version.Decision.Narrowed is not null) is not { } earlier)
+        {
+            return null;
+        }
+
+        var scope = terms.Scope.NarrowedLike(earlier.Terms.Scope, earlier.Scope);
+        return terms.Scope.IsWithin(scope) ? null : scope;
+    }
+
+    /// <summary>Whether it is neither refused nor past its proposed end. An owner can move her own earlier end back.</summary>
+    public bool IsOpenAt(DateTimeOffset now) => !Decision.IsRefusal && !Terms.Scope.HasEndedAt(now);
+
+    /// <summary>Sets the scope at this site. The proposed terms stay its outer bound.</summary>
+    /// <returns>False, and nothing is changed, if the request has since changed or gone.</returns>
+    public bool Narrow(ProjectScope scope) =>
+        new DecisionStore(Place).Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? found with { Narrowed = scope } : null);
+
+    /// <exception cref="InvalidDataException">The disclosure log is damaged.</exception>
+    public ProjectCounts ReadUse() => File.Exists(Place.Book) ? DisclosureLogFile.Read(Place.Book).UseOf(Id).Used : new ProjectCounts();
+
+    /// <summary>The findings that have passed without the owner, oldest first.</summary>
+    public AskedQuestion[] ReadFindings() => [.. ReadQuestions().Where(asked => asked.Finding is not null)];
+
+    /// <summary>The jobs that its terms or limits have refused, oldest first.</summary>
+    public AskedQuestion[] ReadRefusals() => [.. ReadQuestions().Where(asked => asked.Refusal is not "")];
+
+    private IEnumerable<AskedQuestion> ReadQuestions() => AskedQuestion.Read(Place.Book).Where(asked => asked.Project == Id);
+}

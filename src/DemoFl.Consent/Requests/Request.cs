@@ -1,0 +1,123 @@
+namespace DemoFl.Consent;
+
+/// <summary>A stored section of a request.</summary>
+internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
+{
+    public Ask Ask => Decision.Ask;
+
+    public RequestState State => Decision.State;
+
+    /// <summary>Identifies the place and the content, whatever the decision.</summary>
+    public string Digest => Ask.IdOf($"{Place.Name}\n{Ask.Digest}");
+
+    /// <summary>The digest of the ask that the owner has read since she last decided; empty for none.</summary>
+    public string ShownVersion => new DecisionStore(Place).ShownVersionOf(Ask.Id);
+
+    /// <summary>Records the owner's decision. <see cref="RequestState.Pending"/> revokes one.</summary>
+    /// <returns>False, and nothing is decided, if the ask has since changed or gone.</returns>
+    /// <exception cref="FormatException">The note cannot be sent.</exception>
+    public bool Decide(RequestState state, string note = "")
+    {
+        if (DenialNote.ObjectionTo(note) is { } objection)
+        {
+            throw new FormatException(objection);
+        }
+
+        var store = new DecisionStore(Place);
+        string? reason = state == RequestState.Denied && note.Trim() is not "" ? note.Trim() : null;
+        if (!store.Update(Ask.Id, found => IsAsSeen(found) ? found! with { State = state, Note = reason, PassedAt = null, WasDenied = false } : null))
+        {
+            return false;
+        }
+
+        store.ForgetShown(Ask.Id);
+        return true;
+    }
+
+    /// <summary>Returns whether it was pending. The column of persons concerns the dataset and not a job, so that question stays.</summary>
+    public bool Withdraw() =>
+        Ask.Kind != AskKind.Person
+        && new DecisionStore(Place).Update(Ask.Id, found =>
+            found?.State == RequestState.Pending ? found with { State = RequestState.Withdrawn } : null
+        );
+
+    private bool IsAsSeen(Decision? found) => found is { State: not RequestState.Lapsed } && found.Ask.Digest == Ask.Digest;
+}
+
+/// <summary>Everything that one job needs of its owner, as she sees it. Each section has a decision of its own, which outlives it.</summary>
+internal sealed record Request
+{
+    /// <summary>The kinds in the order in which they speak for a request. All others follow, and the optional ones come last.</summary>
+    private static readonly string[] Leading = [AskKind.Project, AskKind.Job, AskKind.Plan, AskKind.Code];
+
+    /// <summary>A request has the first of these that one of its sections has.</summary>
+    private static readonly RequestState[] States =
+    [
+        RequestState.Denied,
+        RequestState.Ended,
+        RequestState.Pending,
+        RequestState.Withdrawn,
+        RequestState.Approved,
+        RequestState.Lapsed,
+    ];
+
+    public Request(FiledSection[] sections)
+    {
+        Sections = [.. sections.OrderBy(RankOf).ThenBy(section => section.Ask.Id, StringComparer.Ordinal)];
+    }
+
+    public FiledSection[] Sections { get; }
+
+    /// <summary>See <see cref="RequestNumbers"/>; null if the state folder cannot store one.</summary>
+    public int? Number { get; init; }
+
+    /// <summary>The section that gives the request its name, its ID and its state. A denied option does not count.</summary>
+    public FiledSection Lead
+    {
+        get
+        {
+            var counted = Sections.Where(section => section is not { Ask.IsOptional: true, Decision.IsRefusal: true });
+            return counted.DefaultIfEmpty(Sections[0]).MinBy(section => Array.IndexOf(States, section.State))!;
+        }
+    }
+
+    /// <summary>Identifies all sections, whatever the decisions.</summary>
+    public string Digest => Sections is [var only] ? only.Digest : Ask.IdOf(string.Concat(Sections.Select(section => section.Digest)));
+
+    /// <summary>Whether the owner has read all of it that is pending.</summary>
+    public bool WasShown => Pending.All(section => section.ShownVersion == section.Ask.Digest);
+
+    /// <summary>Whether she has read another version, and has not decided since. An ID alone does not name a version.</summary>
+    public bool HasChangedSinceShown => !WasShown && Pending.Any(section => section.ShownVersion is not "");
+
+    private IEnumerable<FiledSection> Pending => Sections.Where(section => section.State == RequestState.Pending);
+
+    public void MarkShown()
+    {
+        foreach (var section in Pending)
+        {
+            new DecisionStore(section.Place).MarkShown(section.Ask);
+        }
+    }
+
+    /// <summary>The sections that a decision on the whole request changes. The one that lets the job start comes last.</summary>
+    /// <remarks>
+    /// A denial names only the lead. Otherwise denying a job for its limits would also deny its code, and so the analyst's corrected job.
+    /// </remarks>
+    public FiledSection[] SectionsFor(RequestState decision)
+    {
+        if (Sections.Length == 1 || decision is RequestState.Denied or RequestState.Ended)
+        {
+            return [Lead];
+        }
+
+        var changed = Sections.Where(section => section.State != decision && section is not { Ask.IsOptional: true, Decision.IsRefusal: true });
+        return [.. changed.Reverse()];
+    }
+
+    private static int RankOf(FiledSection section)
+    {
+        int rank = Array.IndexOf(Leading, section.Ask.Kind);
+        return rank >= 0 ? rank : Leading.Length + (section.Ask.IsOptional ? 1 : 0);
+    }
+}

@@ -1,0 +1,15 @@
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Consent;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(Decision))]
+[JsonSerializable(typeof(Dictionary<string, int>))]
+[JsonSerializable(typeof(ListedSection[]))]
+[JsonSerializable(typeof(ProjectTerms))]
+internal sealed partial class ConsentJson : JsonSerializerContext;

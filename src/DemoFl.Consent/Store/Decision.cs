@@ -1,0 +1,50 @@
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Consent;
+
+internal enum RequestState
+{
+    Pending,
+    Approved,
+    Denied,
+
+    /// <summary>Undecided, and no job waits for it any longer.</summary>
+    Withdrawn,
+
+    /// <summary>A project that its owner has ended.</summary>
+    Ended,
+
+    /// <summary>The approval of a job that is over. It is kept only for comparison with the next job.</summary>
+    Lapsed,
+}
+
+/// <summary>An ask with its owner's decision, as it is stored.</summary>
+/// <param name="Ask">The version that the owner was shown.</param>
+/// <param name="State">The decision.</param>
+/// <param name="Time">The time at which this version was asked.</param>
+internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time)
+{
+    public const int CurrentFormat = 2;
+
+    [JsonPropertyOrder(-1)]
+    public int Format => CurrentFormat;
+
+    /// <summary>The <see cref="DenialNote"/> of a denial; null for none.</summary>
+    public string? Note { get; init; }
+
+    /// <summary>The scope to which the owner has narrowed a project, or null.</summary>
+    public ProjectScope? Narrowed { get; init; }
+
+    /// <summary>The risk at which a project has approved a plan in place of its owner, or null.</summary>
+    public Privacy.Risk? PassedAt { get; init; }
+
+    /// <summary>Whether the owner has denied an earlier version, so that only she can approve this one.</summary>
+    public bool WasDenied { get; init; }
+
+    [JsonIgnore]
+    public bool IsRefusal => State is RequestState.Denied or RequestState.Ended;
+
+    /// <summary>Whether the next job that needs it asks afresh.</summary>
+    [JsonIgnore]
+    public bool IsOver => State is RequestState.Withdrawn or RequestState.Lapsed;
+}

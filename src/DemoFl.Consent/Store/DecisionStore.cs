@@ -1,0 +1,154 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Consent.Migration;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+
+namespace DemoFl.Consent;
+
+/// <summary>
+/// The decisions of one place, each in a file <c>ID.json</c>. Only this project uses it. Nothing is cached, because the owner decides in
+/// another process. A damaged file is an <see cref="InvalidDataException"/>.
+/// </summary>
+internal sealed class DecisionStore(ConsentPlace place)
+{
+    /// <summary>Older ones are dropped, so that a server cannot fill the disk.</summary>
+    private const int MaxUndecided = 100;
+
+    private const int MaxLapsed = 32;
+
+    private readonly EarlierDecisions _earlier = new(place.Folder);
+
+    /// <summary>All decisions, oldest first.</summary>
+    public IEnumerable<Decision> All => Ids.Select(Find).OfType<Decision>().OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
+
+    public IEnumerable<string> Ids
+    {
+        get
+        {
+            string[] paths = Directory.Exists(place.Folder) ? Directory.GetFiles(place.Folder, "*.json") : [];
+            return _earlier.Ids.Union(paths.Select(path => Path.GetFileNameWithoutExtension(path)));
+        }
+    }
+
+    public Decision? Find(string id)
+    {
+        string path = PathOf(id);
+        try
+        {
+            if (ReadFile(path) is not { } stored)
+            {
+                return _earlier.Find(id);
+            }
+
+            return (int?)stored["format"] switch
+            {
+                null => _earlier.Convert(stored, id),
+                Decision.CurrentFormat => stored.Deserialize(ConsentJson.Default.Decision),
+                _ => throw new InvalidDataException($"{path} has a newer format than this program reads. Upgrade DemoFl."),
+            };
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw new InvalidDataException($"{path} is damaged; delete it, and the analyst can ask again.", e);
+        }
+    }
+
+    /// <summary>Replaces a decision under the place's lock. Only deletions follow the write, so a full disk changes nothing.</summary>
+    /// <param name="id">The ask's ID.</param>
+    /// <param name="change">Gets the stored decision or null, and returns the new one, or null to change nothing.</param>
+    /// <returns>Whether it has changed.</returns>
+    public bool Update(string id, Func<Decision?, Decision?> change)
+    {
+        using var fileLock = Lock();
+        if (change(Find(id)) is not { } changed)
+        {
+            return false;
+        }
+
+        // A job is described in the state folder, where an administrator's decision must stay readable for the node.
+        UnixFileMode? mode = changed.Ask.Job is null ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null;
+        DurableFile.Write(PathOf(id), file => JsonSerializer.Serialize(file, changed, ConsentJson.Default.Decision), mode);
+        _earlier.Delete(id);
+        return true;
+    }
+
+    public void RemoveAll(Func<Decision, bool> isObsolete)
+    {
+        if (All.Any(isObsolete))
+        {
+            using var fileLock = Lock();
+            All.Where(isObsolete).ToList().ForEach(Remove);
+        }
+    }
+
+    /// <summary>Drops the oldest requests that the owner has never decided on, and the oldest lapsed approvals.</summary>
+    public void Prune()
+    {
+        if (Ids.Count() <= MaxLapsed)
+        {
+            return;
+        }
+
+        using var fileLock = Lock();
+        Decision[] all = [.. All.OrderBy(decision => decision.Time)];
+        var undecided = all.Where(found => found is { State: RequestState.Pending or RequestState.Withdrawn, WasDenied: false, Narrowed: null });
+        var lapsed = all.Where(found => found.State == RequestState.Lapsed);
+        foreach (var old in undecided.SkipLast(MaxUndecided).Concat(lapsed.SkipLast(MaxLapsed)))
+        {
+            Remove(old);
+        }
+    }
+
+    /// <summary>The digest of the version that the owner has read since she last decided; empty for none.</summary>
+    public string ShownVersionOf(string id) => File.Exists(MarkOf(id)) ? File.ReadAllText(MarkOf(id)) : "";
+
+    /// <summary>The mark has a file of its own, so that another user can list requests without taking over the node's files.</summary>
+    public void MarkShown(Ask ask)
+    {
+        try
+        {
+            if (ShownVersionOf(ask.Id) != ask.Digest)
+            {
+                DurableFile.WriteShared(MarkOf(ask.Id), file => file.Write(Encoding.UTF8.GetBytes(ask.Digest)));
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A user who cannot write here cannot decide either.
+        }
+    }
+
+    public void ForgetShown(string id) => File.Delete(MarkOf(id));
+
+    private static JsonNode? ReadFile(string path)
+    {
+        try
+        {
+            return JsonNode.Parse(File.ReadAllBytes(path)) ?? throw new JsonException();
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private void Remove(Decision decision)
+    {
+        // An earlier file would come into force again if it outlived this one.
+        _earlier.Delete(decision.Ask.Id);
+        File.Delete(PathOf(decision.Ask.Id));
+        ForgetShown(decision.Ask.Id);
+    }
+
+    private FileStream Lock()
+    {
+        Directory.CreateDirectory(place.Folder);
+        return OwnerBook.AcquireLock(place.Folder);
+    }
+
+    private string PathOf(string id) => Path.Combine(place.Folder, $"{id}.json");
+
+    private string MarkOf(string id) => Path.Combine(place.Folder, $"{id}.shown");
+}

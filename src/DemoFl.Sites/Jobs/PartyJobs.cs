@@ -1,0 +1,336 @@
+using DemoFl.Analytics.BySite;
+using DemoFl.Consent;
+using DemoFl.JobCode;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Sites;
+
+/// <summary>Supplies one party of a <see cref="SiteSettings"/> with datasets and approvals, and keeps its models.</summary>
+internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int party, ILoggerFactory logging) : IJobOwner, IAsyncDisposable
+{
+    private readonly string _name = host.NameOf(party);
+
+    /// <summary>Created at first use, because a project finds its dataset's place through this object.</summary>
+    private JobConsent Consent =>
+        LazyInitializer.EnsureInitialized(ref field, () => new JobConsent(host, _name, new PartyProjects(host, datasets, party, PlaceOf)));
+
+    /// <summary>Supervises the code of the party's jobs. Created at first use, because it needs <see cref="Consent"/>.</summary>
+    private PartyCode Code => LazyInitializer.EnsureInitialized(ref field, () => new PartyCode(host, Consent, datasets, party, logging));
+
+    public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
+
+    public bool HasNamedDatasets => host.Data.Specs.Keys.Any(name => name != DataSettings.Unnamed);
+
+    public bool ApprovesJobs => host.RequiresApproval;
+
+    public bool KeepsModels => host.KeepsModels;
+
+    public bool TakesCode => host.Data.TakesCode || host.OwnFunctions is not null;
+
+    public IReadOnlyList<V1.ProjectStanding> Projects => Consent.Projects.Reports.All;
+
+    public OwnerPolicy? Policy => host.Owner.Policy;
+
+    public JobData Open(JobOffer offer)
+    {
+        using var samePolicy = host.Owner.Gate.EnterScope();
+        var dataset = DatasetOf(offer);
+        var lastWriteAtOpening = dataset.LastWrite();
+        Consent.Projects.Reopen(offer);
+        var budget = host.Owner.Budget;
+        var calls = offer.Declaration.CallsFunctions() ? OpenCode(offer) as FunctionsJob : null;
+        var view = CreateView(dataset, offer) with { Calls = calls };
+        if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
+        {
+            throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
+        }
+
+        // Training code comes after the task's refusal, or its owner would be told to opt in to a job that cannot run here.
+        var code = calls ?? OpenCode(offer);
+        var log = CreateLog(dataset, offer);
+        var keptLog = host.KeepsBook ? log : null;
+        var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
+        var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
+        var rules = host.Owner.RulesOf(_name);
+        SpendingRule? spending = null;
+        return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
+        {
+            BeforeAnswer = BeforeAnswer,
+            ObjectionToParties = (current, order) => PartyProjects.ObjectionToParties(current, Consent, order),
+            ChargeProject = Consent.Projects.Release,
+            IsQueued = code?.IsQueued,
+            BeforeVector = (code as CodeRun)?.Terms.EnterTable,
+            SitePlace = () => OpenSitePlace(dataset, offer, log),
+            CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
+            HasCodeOf = later => OpenCode(later) == code,
+        };
+
+        bool HasChanged() => dataset.LastWrite() != lastWriteAtOpening;
+
+        SpendingRule? Spending()
+        {
+            spending ??= dataset.SpendingOf(party, host.KeepsBook ? budget : null);
+            return spending;
+        }
+
+        void BeforeAnswer(JobOffer current)
+        {
+            code?.Permit.Require();
+            if (code is FunctionsJob)
+            {
+                // Its permit covers the job too, and each call checks the data itself.
+                return;
+            }
+
+            Consent.RequireStillApproved(current, view);
+            (code as CodeRun)?.Terms.CompareTable?.Invoke();
+
+            // A plan reads the table for each question, and asks again if it has changed.
+            if (host.KeepsBook && view.Plan is null && HasChanged())
+            {
+                string text =
+                    $"{_name}'s dataset has changed, but the running job keeps the rows that it has read. "
+                    + "To apply a correction or a withdrawal now, restart the node.";
+                string subject = offer.Dataset is null ? _name : $"{_name}: {offer.Dataset}";
+                DiagnosticSink.Report(NodeCodes.DatasetChangedInJob.Of(subject, text));
+            }
+        }
+    }
+
+    public void RequireApproval(JobOffer offer)
+    {
+        Consent.InOneRequest(offer, () => RequireGrants(offer));
+        if (offer.IsRestricted)
+        {
+            RecordPrivateJob(offer);
+        }
+
+        // The parties of one process have one owner, who is told once.
+        if (party == 0)
+        {
+            bool hasEpsilon = offer.Terms.Noise is not null;
+            host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon);
+            if (offer.Declaration.TrainsWeights && offer.Terms.Table is not null && !hasEpsilon)
+            {
+                host.Notices?.AtExactTraining(offer.Dataset);
+            }
+        }
+    }
+
+    public Node.NodeRefusedException? TakeWait(JobOffer offer) => Consent.TakeWait(offer);
+
+    public void Close(Func<string, uint, bool> hasEnded)
+    {
+        Code.Close(hasEnded);
+        Consent.Projects.Close(hasEnded);
+        try
+        {
+            Consent.Forget(hasEnded);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            string text = $"{_name} cannot remove the approval of a job that has ended: {Refusals.Line(e)}";
+            DiagnosticSink.Report(NodeCodes.ApprovalNotRemoved.Of(_name, text));
+        }
+    }
+
+    public void RemoveState(Func<uint, bool> isGone) => Code.RemoveState(isGone);
+
+    public void KeepModel(JobOffer offer, Blob checkpoint)
+    {
+        string? path;
+        try
+        {
+            path = KeptModel.Write(host.Owner.ModelsOf(_name), offer, checkpoint);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            DiagnosticSink.ReportAgain(NodeCodes.FinalModelNotSaved.Of(_name, $"{_name} cannot save the final model: {Refusals.Line(e)}"));
+            return;
+        }
+
+        if (path is not null)
+        {
+            host.ModelSaved(_name, path);
+        }
+    }
+
+    public void Tell(string message) => host.Tell(message);
+
+    public void TellOfEnd(string message) => (host.RunEnded ?? Tell)(message);
+
+    /// <summary>Ends the processes of the party's jobs.</summary>
+    public ValueTask DisposeAsync() => Code.DisposeAsync();
+
+    private static CodeSites? CodeSitesOf(ISupervisedJob? code, PartyDataset view) =>
+        code switch
+        {
+            FunctionsJob { HasTable: true } job => new(IsStrict(view), job.Consent.IsToldOf) { Named = job.NamedSites },
+            CodeRun { Terms.EnterTable: not null } => new(IsStrict(view), IsTold: _ => false),
+            _ when view.Project is not null => new(IsStrict(view), IsTold: _ => false),
+            _ => null,
+        };
+
+    /// <summary>A project's request promises the owner that changed sites wait for her, at every level.</summary>
+    private static bool IsStrict(PartyDataset view) => !view.IsAudited || view.Project is not null;
+
+    private void RequireGrants(JobOffer offer)
+    {
+        Consent.Projects.RequireToJoin(offer, Consent);
+        var code = OpenCode(offer);
+        if (code?.IsQueued is { } isQueued && isQueued())
+        {
+            var queued = Holdup.Queued with { IsLifted = () => !isQueued() };
+            throw new Node.NodeRefusedException($"{_name} waits for the cluster to run the job's code.") { Holdup = queued };
+        }
+
+        if (code is { Packages: { } packages } && !code.Permit.Holds())
+        {
+            packages.Require(_name, offer);
+        }
+
+        if (code is FunctionsJob functions)
+        {
+            functions.Consent.RequireToJoin();
+            return;
+        }
+
+        var dataset = DatasetOf(offer);
+        var training = code as CodeRun;
+        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite);
+        training?.RequireStarted(offer);
+    }
+
+    /// <summary>The job's training code or site functions; null if it has neither.</summary>
+    private ISupervisedJob? OpenCode(JobOffer offer)
+    {
+        if (offer.Declaration == ProjectDeclaration.Proposal)
+        {
+            return null;
+        }
+
+        var dataset = datasets.Find(offer.Dataset)!;
+        return Code.Open(offer, () => OpenSitePlace(dataset, offer, CreateLog(dataset, offer)));
+    }
+
+    private PreparationLog CreateLog(NodeDataset dataset, JobOffer offer)
+    {
+        var budget = host.Owner.Budget;
+        var openBook = () => dataset.SpendingOf(party, budget)!.Book;
+        return new PreparationLog(openBook, host.MinRows)
+        {
+            Gate = Consent.GateOf(offer),
+            HasPrivateJobs = HasPrivateJobs,
+            NameOfSite = Consent.NameOf,
+        };
+    }
+
+    /// <summary>The disclosure log and the requests of a job's dataset, for a node that keeps logs.</summary>
+    private OwnerTableSource PlaceOf(JobOffer offer)
+    {
+        var dataset = datasets.Find(offer.Dataset)!;
+        return OpenSitePlace(dataset, offer, CreateLog(dataset, offer))!;
+    }
+
+    private NodeDataset DatasetOf(JobOffer offer) =>
+        datasets.Find(offer.Dataset)?.With(Consent.Projects.Workspaces.ColumnsOf(offer)) ?? throw MissingDataset(offer.Dataset);
+
+    private Node.NodeRefusedException MissingDataset(string? name)
+    {
+        if (name is null)
+        {
+            var unnamed = new Holdup("it has only named datasets; set dataset in the job");
+            return unnamed.ToException(_name, "the job names no dataset; add --data");
+        }
+
+        var unknown = new Holdup($"it has no dataset '{name}'");
+        return unknown.ToException(_name, $"the job uses the dataset '{name}'; add --dataset {name}=DATA");
+    }
+
+    /// <summary>The tasks that the owner allows by name, and those that need no consent or get it job by job.</summary>
+    private List<string> AllowedTasks(JobOffer offer, PartyDataset view)
+    {
+        List<string> allowed = [.. host.Owner.Subjects, .. host.Allowed];
+        var withOwnApproval = TaskRegistry.All.Where(task => task.HasOwnApproval(view));
+        allowed.AddRange(withOwnApproval.Select(task => task.Name));
+        if (offer.Declaration is { IsAllowedByDefault: true } or { NeedsApproval: true } || view.Project is not null)
+        {
+            allowed.Add(offer.Declaration.Task);
+        }
+
+        return allowed;
+    }
+
+    /// <summary>The record of sites lies beside a table's disclosure log, or else in the state folder. A local run keeps none.</summary>
+    private OwnerTableSource? OpenSitePlace(NodeDataset dataset, JobOffer offer, PreparationLog job)
+    {
+        if (!host.KeepsBook && !host.Stays)
+        {
+            return null;
+        }
+
+        bool isAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited;
+        if (host.KeepsBook && dataset.TableLogOf(party) is { } log)
+        {
+            // The owner's commands find a table's requests by its log, and a renamed table inherits only with it.
+            OwnerBook.Open(log.Book);
+            return PlaceAt(log.Book, Path.GetFullPath(log.Table));
+        }
+
+        return PlaceAt(TrainerBook(offer), _name);
+
+        OwnerTableSource PlaceAt(string book, string name) =>
+            job.ForJob(OwnerTableSource.WithoutRows(book) with { PlaceName = name, IsAudited = isAudited });
+    }
+
+    /// <summary>The path of the disclosure log that the state folder has for the job's dataset.</summary>
+    private string TrainerBook(JobOffer offer) => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed);
+
+    private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
+
+    private void RecordPrivateJob(JobOffer offer)
+    {
+        DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
+        using var oneParty = host.Owner.Gate.EnterScope();
+        if (!host.KeepsBook || HasPrivateJobs())
+        {
+            return;
+        }
+
+        try
+        {
+            DurableFile.Write(host.Owner.PrivateJobsMark, _ => { });
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            string failure = Refusals.Line(e);
+            var unwritable = new Holdup("it cannot write to its state folder") { MayPass = true };
+            throw unwritable.ToException(_name, failure.TrimEnd('.'));
+        }
+    }
+
+    private PartyDataset CreateView(NodeDataset dataset, JobOffer offer) =>
+        dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
+        {
+            Gate = Consent.GateOf(offer),
+            Filter = offer.Terms.Filter,
+            MaySettle = SettleKey.IsIn(offer.Brief.Settings),
+            HasPrivateJobs = HasPrivateJobs,
+            NameOfSite = Consent.NameOf,
+            Plan = Consent.OfferIn(offer),
+            IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
+            Owner = new SiteOwner(_name)
+            {
+                Consents = Policy?.BySite,
+                Book = host.KeepsBook ? () => TrainerBook(offer) : null,
+                Gate = Consent.GateOf(offer),
+                Tell = line => host.Owner.Notifier?.Say(line),
+            },
+        };
+}
