@@ -14,7 +14,7 @@ public sealed class ArchitectureTests
     private static readonly string[] Hosted =
     [
         .. Keyless, "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Analytics", "DemoFl.Trees", "DemoFl.Ledger", "DemoFl.Jobs", "DemoFl.Wire",
-        "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Institution",
+        "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Institution", "DemoFl.Consent",
     ];
 
     public static TheoryData<string, string[]> Allowed => new()
@@ -28,25 +28,27 @@ public sealed class ArchitectureTests
         { "DemoFl.Tables", [] },
         { "DemoFl.Privacy", ["DemoFl.Storage"] },
         { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Privacy"] },
-        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Storage", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy"] },
-        { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy"] },
-        { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },
+        { "DemoFl.Consent", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Privacy"] },
+        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Storage", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
+        { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
+        { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
         { "DemoFl.Ledger", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Market", ["DemoFl.Storage", "DemoFl.Tables"] },
         { "DemoFl.Marketplace", [.. Hosted, "DemoFl.Market"] },
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
         { "DemoFl.Coordinator", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Mesh", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "DemoFl.Server", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh"] },
-        { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire"] },
+        { "DemoFl.Server", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Consent"] },
+        { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire", "DemoFl.Consent"] },
         { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node"] },
-        { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "DemoFl.JobCode", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs"] },
-        { "DemoFl.Hosting", [.. Hosted, "DemoFl.JobCode"] },
-        { "DemoFl.Sdk", [.. Hosted, "DemoFl.JobCode", "DemoFl.Hosting"] },
+        { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Consent"] },
+        { "DemoFl.JobCode", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs", "DemoFl.Consent"] },
+        { "DemoFl.Sites", [.. Hosted.Except(["DemoFl.Mesh", "DemoFl.Server", "DemoFl.Institution"]), "DemoFl.JobCode"] },
+        { "DemoFl.Hosting", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites"] },
+        { "DemoFl.Sdk", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites", "DemoFl.Hosting"] },
         { "DemoFl.TorchSharp", ["DemoFl.Sdk", "DemoFl.Learning"] },
-        { "DemoFl.Lab", [.. Hosted, "DemoFl.Hosting", "DemoFl.Market", "DemoFl.Marketplace"] },
-        { "demofl", [.. Hosted, "DemoFl.JobCode", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
+        { "DemoFl.Lab", [.. Hosted, "DemoFl.Sites", "DemoFl.Hosting", "DemoFl.Market", "DemoFl.Marketplace"] },
+        { "demofl", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
     };
 
     [Theory]
@@ -119,7 +121,7 @@ public sealed class ArchitectureTests
     }
 
     /// <summary>The types of other assemblies that an assembly uses, and the members of those that are not generic.</summary>
-    private static MemberInfo[] UsedBy(Assembly assembly)
+    internal static MemberInfo[] UsedBy(Assembly assembly)
     {
         using var image = new PEReader(File.OpenRead(assembly.Location));
         var metadata = image.GetMetadataReader();
