@@ -119,6 +119,7 @@ nav:
       - develop/studies.md
       - develop/sites.md
       - develop/disclosure.md
+      - develop/consent.md
       - develop/projects.md
       - develop/learning.md
       - develop/ledger-and-market.md
