@@ -17,6 +17,9 @@ internal sealed class NodeHost
     private readonly Queue<NodeInput> _own = new();
     private readonly List<NodeEffect> _effects = [];
     private readonly Inbox _inbox;
+
+    /// <summary>Whether an evil server states fixed parties in this session's requests. Its own machine does not keep them.</summary>
+    private readonly bool _isPromisedFixedParties;
     private bool _stepping;
 
     /// <param name="federation">The world around it.</param>
@@ -49,6 +52,7 @@ internal sealed class NodeHost
             settings = resident.Site?.Equip(settings, job) ?? settings;
         }
 
+        _isPromisedFixedParties = settings.HasFixedParties && federation.Scenario is { Evil: not null, Job: null };
         KeepsRecord = settings.Sites is not null;
         _machine = new NodeMachine(settings, randomness.Next());
         _seals = new Seals(federation.Scenario.Rules.Run, resident.Id, incarnation, new Keyring(resident.Id, randomness, federation.Signatures));
@@ -69,7 +73,8 @@ internal sealed class NodeHost
 
     public Nonce StandingNonce { get; }
 
-    public bool FixesParties => _federation.Scenario is { Parties.Policy: PartyLossPolicy.Wait, Rules.OnPartyLost: PartyLossPolicy.Wait }
+    public bool FixesParties => _federation.Scenario.Parties?.Policy == PartyLossPolicy.Wait
+        && _federation.Scenario is { Rules.OnPartyLost: PartyLossPolicy.Wait } or { Evil: not null }
         && _federation.Scenario.Job?.AnnouncesFixedPartiesTo(Resident.Site) != false;
 
     /// <summary>Whether the session has its site's record of earlier jobs.</summary>
@@ -130,6 +135,11 @@ internal sealed class NodeHost
         if (message is ServerMessage.Replaced m && Channels.Unsigned(m.Agreements) is not null)
         {
             return;
+        }
+
+        if (_isPromisedFixedParties && message is ServerMessage.RoundOpened opened)
+        {
+            message = opened with { Spec = opened.Spec with { HasFixedParties = true } };
         }
 
         Step(new NodeInput.FromServer(_federation.Scenario.Code?.As(message, Resident) ?? message));

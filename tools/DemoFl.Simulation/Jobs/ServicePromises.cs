@@ -59,6 +59,7 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
             return;
         }
 
+        Promise.Require(round.HasFixedParties || !site.DemandsFixedParties, $"P12: {site.Name} answers a request without fixed parties");
         Join(job, site, set);
         bool isRecorded = site.Entries.Exists(entry => entry.Kind is SiteSetKind.Fixed or SiteSetKind.Invited && entry.Sites == set);
         Promise.Require(isRecorded, $"P12: {site.Name} sends a vector before its set is recorded");
