@@ -70,6 +70,7 @@ internal static class CommandLine
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
             }
 
+            root.Diagnostics.RequireSamePackage(parsed, args);
             return await root.Diagnostics.RunAsync(parsed, CommandContext.Current.Error, () =>
             {
                 DiagnosticSink.Report(HostWarnings.OfProxyLogin(args));

@@ -67,7 +67,6 @@ internal sealed class DiagnosticOptions
     /// <exception cref="CliException">A code is unknown, or the command has succeeded and is to fail on its warnings.</exception>
     public async Task<int> RunAsync(ParseResult parsed, TextWriter error, Func<Task<int>> command)
     {
-        RequireSamePackage(parsed);
         var sink = SinkOf(parsed, error);
         DiagnosticSink.Current = sink;
         int exitCode = await command();
@@ -79,8 +78,12 @@ internal sealed class DiagnosticOptions
         return exitCode;
     }
 
-    /// <summary>A package that states no version is known by the two options with which it follows a command.</summary>
-    private void RequireSamePackage(ParseResult parsed)
+    /// <summary>
+    /// A package that states no version is known by the last words of each of its commands, in a spelling that the manual does not show,
+    /// together with a variable that it or R sets.
+    /// </summary>
+    /// <exception cref="CliException">A package with another protocol version has started the command.</exception>
+    public void RequireSamePackage(ParseResult parsed, string[] args)
     {
         if (parsed.Action is { ClearsParseErrors: true })
         {
@@ -88,8 +91,8 @@ internal sealed class DiagnosticOptions
         }
 
         string? stated = parsed.GetValue(_packageProtocol);
-        bool isFollowed = parsed.Tokens.Any(token => token.Value == Commands.SharedOptions.WithTextFlag);
-        bool isPackage = stated is not null || (isFollowed && parsed.GetValue(_format) == DiagnosticFormat.Json);
+        string? variable = CommandContext.Current.Variable("DEMOFL_PYTHON") ?? CommandContext.Current.Variable("R_HOME");
+        bool isPackage = stated is not null || (variable is not null && args is [.., "--json", "--diagnostics=json"]);
         if (isPackage && VersionHeader.Mismatch(stated, "the Python or R package", "the program") is { } mismatch)
         {
             throw new CliException(mismatch);

@@ -24,7 +24,6 @@ public sealed class ProtocolVersionTests
     }
 
     [Theory]
-    [InlineData("--with-text --diagnostics=json", "the Python or R package")]
     [InlineData("--package-protocol=0", "the Python or R package")]
     [InlineData("--package-protocol=900", "the program")]
     public async Task Run_ForAPackageOfAnotherVersion_NamesTheUpgrade(string options, string outdated)
@@ -33,5 +32,19 @@ public sealed class ProtocolVersionTests
 
         Assert.Equal(ExitCode.Usage, exitCode);
         Assert.Contains($"Upgrade DemoFl at {outdated}.", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("DEMOFL_PYTHON", "--diagnostics=json", true)]
+    [InlineData("R_HOME", "--diagnostics=json", true)]
+    [InlineData("DEMOFL_PYTHON", "--diagnostics json", false)]
+    [InlineData("EDITOR", "--diagnostics=json", false)]
+    public async Task JobSubmit_WithoutAVersion_IsRefusedOnlyForAPackage(string variable, string ending, bool isPackage)
+    {
+        CommandContext.Current = CommandContext.Current with { OwnVariables = new Dictionary<string, string> { [variable] = "set" } };
+
+        var (_, _, error) = await ConsoleRun.InvokeAsync($"job submit absent.yaml --json {ending}".Split(' '));
+
+        Assert.Contains(isPackage ? "Upgrade DemoFl at the Python or R package." : "absent.yaml", error, StringComparison.Ordinal);
     }
 }

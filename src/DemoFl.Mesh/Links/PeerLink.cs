@@ -38,6 +38,7 @@ internal sealed class PeerLink(
     private volatile UnheardPassages _unheard = new();
     private CancellationToken _broken = new(canceled: true);
     private volatile bool _isUp;
+    private volatile bool _isOutdated;
     private string _lastFailure = "";
     private bool _isEstranged;
 
@@ -54,6 +55,9 @@ internal sealed class PeerLink(
 
     /// <summary>Whether words get through now.</summary>
     public bool IsUp => _isUp;
+
+    /// <summary>Whether the last call failed because the peer must upgrade. A peer with a later version refuses the call itself.</summary>
+    internal bool IsOutdated => _isOutdated && !_isUp;
 
     /// <inheritdoc cref="UnheardPassages.IsFinishHeard"/>
     internal bool IsFinishHeard => _unheard.IsFinishHeard;
@@ -102,13 +106,15 @@ internal sealed class PeerLink(
     {
         while (!_stop.IsCancellationRequested)
         {
+            string? mismatch = null;
             try
             {
                 var client = new V1.Institution.InstitutionClient(new GuardedInvoker(Connection.Control));
                 using var call = client.Speak(new Metadata { { VersionHeader.Name, VersionHeader.Value } }, cancellationToken: _stop.Token);
                 await call.RequestStream.SayInTimeAsync(new Word { Greeting = Greet?.Invoke() ?? greeting }, _stop.Token);
                 await call.ResponseStream.MoveNextInTimeAsync(_stop.Token);
-                if (VersionHeader.Mismatch(await call.ResponseHeadersAsync, peer.Name, "this member") is { } mismatch)
+                mismatch = VersionHeader.Mismatch(await call.ResponseHeadersAsync, peer.Name, "this member");
+                if (mismatch is not null)
                 {
                     throw new RpcException(new Status(StatusCode.FailedPrecondition, mismatch));
                 }
@@ -117,6 +123,7 @@ internal sealed class PeerLink(
             }
             catch (Exception e) when (e is RpcException or OperationCanceledException or InvalidOperationException or IOException)
             {
+                _isOutdated = mismatch is not null;
                 Report(e);
             }
 

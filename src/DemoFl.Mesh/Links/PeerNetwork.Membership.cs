@@ -23,6 +23,9 @@ internal sealed partial class PeerNetwork
 
     internal bool Reaches(NodeId peer) => _links.GetValueOrDefault(peer) is { IsUp: true };
 
+    /// <inheritdoc cref="PeerLink.IsOutdated"/>
+    internal bool IsOutdated(NodeId peer) => _links.GetValueOrDefault(peer) is { IsOutdated: true };
+
     /// <summary>Sends a word, which may be lost.</summary>
     internal void Tell(NodeId peer, Word word) => _links.GetValueOrDefault(peer)?.TryTell(word);
 

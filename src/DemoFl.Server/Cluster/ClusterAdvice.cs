@@ -11,6 +11,12 @@ internal static class ClusterAdvice
     /// <summary>Returns the advice, or null if the cluster is healthy or will recover unaided.</summary>
     public static string? For(IReadOnlyList<ServerRow> servers)
     {
+        ServerRow[] outdated = [.. servers.Where(s => s.IsOutdated)];
+        if (outdated.Length > 0)
+        {
+            return $"The protocol versions differ. Upgrade DemoFl at {List(outdated)}.";
+        }
+
         ServerRow[] lost = [.. servers.Where(s => !s.Reached && s.Silent > Patience)];
         ServerRow[] empty = [.. servers.Where(s => s is { Reached: true, Counts: false })];
         ServerRow[] left = [.. servers.Where(s => s is { Reached: true, Counts: true })];

@@ -164,6 +164,9 @@ internal sealed class ClusterWatch(
         bool counts = sign?.Counts ?? false;
         long behind = sign?.Lacked ?? newest;
         var silence = sign?.Silence ?? clock.GetElapsedTime(_began);
-        return new ServerRow(name, Self: false, coordinates, isReached, counts, behind, silence.TotalSeconds);
+        return new ServerRow(name, Self: false, coordinates, isReached, counts, behind, silence.TotalSeconds)
+        {
+            IsOutdated = others.IsOutdated(server),
+        };
     }
 }

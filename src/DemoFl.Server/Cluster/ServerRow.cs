@@ -16,6 +16,9 @@ internal sealed record ServerRow(string Name, bool Self, bool Coordinates, bool 
     /// <summary>Whether the server is a voter, but no longer wanted.</summary>
     internal bool Leaves { get; init; }
 
+    /// <summary>Whether the server answers with an earlier protocol version, and therefore counts as not reached.</summary>
+    internal bool IsOutdated { get; init; }
+
     /// <summary>A human-readable summary.</summary>
     public string Words =>
         string.Join(
@@ -25,7 +28,8 @@ internal sealed record ServerRow(string Name, bool Self, bool Coordinates, bool 
                 Coordinates ? "coordinates" : null,
                 Joins ? "joins" : null,
                 Leaves ? "leaves" : null,
-                Reached ? null : $"unreachable for {ClusterAdvice.Time(Silent)}",
+                IsOutdated ? "must upgrade" : null,
+                Reached || IsOutdated ? null : $"unreachable for {ClusterAdvice.Time(Silent)}",
                 Reached && !Counts ? "waits to be admitted" : null,
                 Reached && Behind > 0 ? $"{Behind} {(Behind == 1 ? "entry" : "entries")} behind" : null,
                 Reached && Counts && Behind == 0 && !Coordinates ? "up to date" : null,

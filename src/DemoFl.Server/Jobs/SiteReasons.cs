@@ -34,9 +34,10 @@ internal sealed class SiteReasons(QueuedJob record, KnownSites sites, CurrentRun
             return new JobWait(name, CauseOf(hold), SiteObstacles.Words(hold)) { IsFinal = hold.IsFinal };
         }
 
+        string? refusal = current.Presence.Versions.ReasonFor(name) ?? current.Attendance?.RefusalOf(name);
         return _online.Contains(name)
             ? new JobWait(name, JobWait.NotJoined, "not joined")
-            : new JobWait(name, JobWait.Offline, current.Attendance?.RefusalOf(name) ?? "offline");
+            : new JobWait(name, JobWait.Offline, refusal ?? "offline");
     }
 
     /// <summary>Brings the account of a job between its turns up to date: a site may have returned, approved it, or been removed.</summary>

@@ -43,7 +43,7 @@ internal sealed class SiteObstacles(uint job, CurrentRun current, SessionTable s
         }
 
         var hold = current.Presence.HoldsOf(job).FirstOrDefault(held => held.Name == name).Hold;
-        string? own = hold is null ? RejectionOf(name) : Words(hold);
+        string? own = hold is null ? RejectionOf(name) ?? current.Presence.Versions.ReasonFor(name) : Words(hold);
         return (current.ExclusionOf(name) ?? own ?? current.Attendance?.RefusalOf(name))?.TrimEnd('.');
     }
 

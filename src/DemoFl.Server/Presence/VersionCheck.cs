@@ -28,6 +28,9 @@ internal sealed class VersionCheck
         }
     }
 
+    /// <summary>The reason that a site is absent if its node must upgrade; otherwise null.</summary>
+    public string? ReasonFor(string name) => Outdated.Contains(name) ? "must upgrade: refused for an earlier protocol version" : null;
+
     /// <exception cref="Grpc.Core.RpcException">The request has another version.</exception>
     public void Require(JoinRequest request)
     {

@@ -121,6 +121,8 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Starts or restarts a server.</summary>
     public async Task StartAsync(int server) => Streets.Lead(server, await Servers[server].StartAsync());
 
+    public IdentityKey KeyOf(int server) => _keys[server];
+
     /// <summary>A server's standalone settings.</summary>
     public ServerSettings Alone(int server) =>
         new()

@@ -1,8 +1,11 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Identity;
 using DemoFl.Node;
+using DemoFl.Node.Connections;
 using DemoFl.Protocol;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Hosting;
+using Grpc.Core;
 
 namespace DemoFl.Institution.Tests.Servers;
 
@@ -19,6 +22,21 @@ public sealed class ServerClusterTests
             Assert.Equal([1ul, 2, 3], RunReport.Read(Path.Combine(s.Folder, RunReport.FileName))!.Rounds.Select(r => r.Round))
         );
         Assert.All(await Task.WhenAll(cluster.Nodes.Select(n => n.Completion)), o => Assert.True(o.Succeeded));
+    }
+
+    [Fact]
+    public async Task Member_ThatStatesNoProtocolVersion_IsRefusedAtItsGreeting()
+    {
+        await using var cluster = ServerCluster.Of(3, rounds: 1);
+        await cluster.StartAsync(0);
+        using var certificate = new OwnCertificate(cluster.KeyOf(1).CertifySelf("s1", DateTimeOffset.UtcNow));
+        using var connection = new ServerConnection(cluster.Streets.AddressOf(1, 0), cluster.KeyOf(0).PublicKey, certificate.Certificate);
+        using var call = new V1.Institution.InstitutionClient(connection.Control).Speak();
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => call.ResponseStream.MoveNext());
+
+        Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
+        Assert.EndsWith("your site states none. Upgrade DemoFl at your site.", refusal.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

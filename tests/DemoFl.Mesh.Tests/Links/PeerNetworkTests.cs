@@ -84,6 +84,7 @@ public sealed class PeerNetworkTests
         var line = await log.Lines.WhenAsync<LogLine>(_ => true);
         Assert.Contains("one states none. Upgrade DemoFl at one", line.Text, StringComparison.Ordinal);
         Assert.False(link.IsUp);
+        Assert.True(link.IsOutdated);
     }
 
     private static Func<Peer, Func<Standing>, Action<PeerLink>, PeerLink> LinkTo(TimeSpan beat) =>

@@ -8,8 +8,8 @@ public sealed class ClusterAdviceTests
     private const double Long = 180;
 
     /// <summary>
-    /// One letter per server: healthy (w), down for three minutes (g), down briefly (m), empty folder (e), or reachable in one direction
-    /// only (d).
+    /// One letter per server: healthy (w), down for three minutes (g), down briefly (m), empty folder (e), reachable in one direction
+    /// only (d), or of an earlier protocol version (o).
     /// </summary>
     [Theory]
     [InlineData("www", null)]
@@ -42,6 +42,7 @@ public sealed class ClusterAdviceTests
         "s2 and s3 began with an empty folder, and s1 cannot admit them without a majority. Start a majority with the folders that they had."
     )]
     [InlineData("wwd", "s3 is reachable but cannot connect back. Check this server's address in the peers file, and the firewalls.")]
+    [InlineData("woo", "The protocol versions differ. Upgrade DemoFl at s2 and s3.")]
     public void For_ServersThatStandSo_SaysWhatToDo(string servers, string? expected) =>
         Assert.Equal(expected, ClusterAdvice.For([.. servers.Select(Row)]));
 
@@ -50,6 +51,7 @@ public sealed class ClusterAdviceTests
     [InlineData('w', 1, "1 entry behind")]
     [InlineData('e', 7, "waits to be admitted, 7 entries behind")]
     [InlineData('g', 7, "unreachable for 3 min")]
+    [InlineData('o', 7, "must upgrade")]
     public void Words_OfAServer_SayHowItStands(char server, long behind, string expected) =>
         Assert.Equal(expected, (Row(server, 0) with { Behind = behind }).Words);
 
@@ -58,14 +60,17 @@ public sealed class ClusterAdviceTests
             $"s{index + 1}",
             Self: index == 0,
             Coordinates: false,
-            Reached: state is not ('g' or 'm'),
+            Reached: state is not ('g' or 'm' or 'o'),
             Counts: state != 'e',
             Behind: 0,
             state switch
             {
-                'g' or 'd' => Long,
+                'g' or 'd' or 'o' => Long,
                 'm' => 2,
                 _ => 0.1,
             }
-        );
+        )
+        {
+            IsOutdated = state == 'o',
+        };
 }

@@ -37,6 +37,21 @@ public sealed class WaitAccountTests : FolderTests
         Assert.Equal("gather-deadline passed: 1 of 2 parties joined; south (offline)", failed.Reason);
     }
 
+    [Fact]
+    public async Task BeforeTheStart_ASiteHasAnEarlierProtocol_SaysThatItMustUpgrade()
+    {
+        await using var service = await StartAsync(kMin: 2);
+        service.Sites = ["north", "south"];
+        var join = new JoinRequest { ProtocolVersion = 1, Credentials = new() { Name = "south" } };
+        Assert.Throws<RpcException>(() => service.Current.Presence.Versions.Require(join));
+        await service.SubmitAsync();
+        await service.JoinAsync("north");
+        await StallAsync(service);
+
+        await SaysAsync(service, $"1 of 2 parties joined; south (must upgrade: refused for an earlier protocol version); {Fails}");
+        Assert.StartsWith("must upgrade", service.Current.Run!.Obstacles.Of("south"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false, "offline")]
     [InlineData(true, "an operator has removed it until the server restarts")]

@@ -39,6 +39,20 @@ public sealed class ReadinessTests : RuntimeFolderTests
         }
     }
 
+    [SandboxFact]
+    public async Task Package_ThatStatesNoProtocolVersion_IsToldToUpgrade()
+    {
+        Write("old/demofl/__init__.py", "");
+        Write("old/demofl/_installation.py", """print('{"executable": "python3", "folders": [], "searchPath": [], "missing": []}')""");
+        TestContext.Set("PYTHONPATH", Folder["old"]);
+        var settings = new CodeSettings { Python = Interpreter.Path };
+
+        var refusal = await Assert.ThrowsAsync<CodeException>(() => PythonInstallation.ForFunctionsAsync(settings, [], used: [], default));
+
+        Assert.Equal("its Python package has another protocol version", refusal.Told);
+        Assert.Contains("states none. Upgrade DemoFl at the Python package of", refusal.Message, StringComparison.Ordinal);
+    }
+
     [FunctionsProcessTests.RSandboxFact]
     public async Task Packages_AnalystsRequirements_ReachNoCommandLine()
     {
