@@ -32,6 +32,35 @@ public sealed class StoredSaleTests
     }
 
     [Fact]
+    public async Task Order_PaidIntoTheFirstContract_IsRefundedAfterItsDeadline()
+    {
+        var clock = new ShiftedClock();
+        await using var market = await TriedMarket.OpenAsync(clinics: 3, clock: clock);
+        string current = await market.OrderAsync(steps: 2, owners: 3);
+        await market.Until(market.Buyer, m => m.Sales.Any());
+        var links = market.Buyer.Links;
+
+        // The market refuses calls once its clock is five minutes ahead.
+        var request = market.Buyer.Known(current).Request with { Escrow = null, Deadline = DateTimeOffset.UtcNow.AddMinutes(4) };
+        var signed = SignedText.Of(request, MarketJson.Default.ModelRequest, links.Key);
+        Account[] owners = [.. market.Owners.Select(owner => owner.Account)];
+        var offer = new ModelOffer(new byte[32], links.Client.Facts!.Aggregator, owners[1..], owners[..1], 0, 0, request.Deadline, 1);
+        var before = await market.Buyer.BalanceAsync(default);
+        var number = await links.Contract.OrderAsync(links.Wallet, request.Money, offer, default);
+        Assert.Equal(before - request.Money, await market.Buyer.BalanceAsync(default));
+        await market.StopServerAsync();
+        var sales = new SaleStore(Path.Combine(market.Folder, "market", "sales"), TimeProvider.System);
+        sales.Add(new SaleFacts { Id = signed.Id(), Request = signed, Number = number, Stage = SaleStage.Ordered });
+        await market.StartServerAsync();
+        await market.Until(market.Buyer, m => m.Sales.Any(sale => sale.Id == signed.Id() && sale.Facts.Stage == SaleStage.Stopped));
+
+        clock.Shift = request.Deadline.AddSeconds(2) - DateTimeOffset.UtcNow;
+
+        Assert.EndsWith("Order the model again.", (await market.EndOfAsync(signed.Id())).Reason, StringComparison.Ordinal);
+        await market.Until(market.Buyer, m => m.BalanceAsync(default).Result == before);
+    }
+
+    [Fact]
     public async Task SignedCall_WithoutAVersion_IsToldToUpgrade()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);
@@ -45,5 +74,12 @@ public sealed class StoredSaleTests
 
         string error = (string)(await answer.Content.ReadFromJsonAsync<JsonObject>())!["error"]!;
         Assert.EndsWith("the member states none. Upgrade DemoFl at the member.", error, StringComparison.Ordinal);
+    }
+
+    private sealed class ShiftedClock : TimeProvider
+    {
+        public TimeSpan Shift { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Shift;
     }
 }

@@ -116,6 +116,37 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
         Assert.Contains(reason, await sites.RefusalAsync(JobOf("poisson", "audited", "far")), StringComparison.Ordinal);
     }
 
+    /// <summary>Forged coefficients could concentrate the weight on one row, so its site withholds the sums.</summary>
+    [Fact]
+    public async Task Step_AtCoefficientsThatLeaveOneRow_IsNotAnswered()
+    {
+        var sites = SitesOf("poisson");
+        sites.Rows[1].Add("1000000100,cook,1,1,2020-01-01,5");
+        int forgedRound = 0;
+        sites.Tamper = ForgeFirstIterate;
+
+        await sites.AskAsync(JobOf("poisson", "audited", "far"));
+
+        // The first word of a sum flags that a site has withheld its values.
+        Assert.Equal(0, sites.Seen[forgedRound].Sum[0]);
+        Assert.NotEqual(0, sites.Seen[forgedRound + 1].Sum[0]);
+
+        // An iterate has four figures, the two coefficients, and the two that were last accepted.
+        SubjectState ForgeFirstIterate(SubjectState state)
+        {
+            var stored = StudyState.In(state.Content);
+            if (forgedRound > 0 || stored.Sums is not [.., { Length: 8 } iterate])
+            {
+                return state;
+            }
+
+            forgedRound = sites.Seen.Count;
+            iterate[4] = -40;
+            iterate[5] = 10;
+            return stored.ToState();
+        }
+    }
+
     [Fact]
     public async Task Ask_WithOverdispersedCounts_Warns()
     {

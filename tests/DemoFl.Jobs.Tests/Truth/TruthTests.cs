@@ -76,12 +76,17 @@ public sealed class TruthTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void Ask_DrawnTrials_CoverTheTruthOrWarn(string name)
     {
-        var (silent, flagged) = Count(name);
+        var (silent, flagged) = Count(name, Designs[name]);
 
         // A few draws cannot show a share of a tenth.
         Assert.InRange(silent, 0, Math.Max(2, Draws / 10));
         Assert.InRange(flagged, 0, Designs[name].MayWarn ? Draws : Math.Max(1, Draws / 20));
     }
+
+    /// <summary>The negative control: no result can warn of an omitted confounder, so the count must show the bias.</summary>
+    [Fact]
+    public void Ask_WithoutTheConfounder_MissesTheTruthInSilence() =>
+        Assert.InRange(Count("like sites: unadjusted regression", Linear(Alike, "treated")).Silent, Draws / 2, Draws);
 
     private static Design WeightedCox(Population sites) =>
         new(sites, Population.Question("cox", Deaths, BySeverity), sites.MarginalLogRatio(withinSites: true));
@@ -93,9 +98,8 @@ public sealed class TruthTests(ITestOutputHelper output)
         new(sites, Population.Question("survival", Deaths, propensity) with { Times = "80" }, 1 - sites.TreatedRisk(80, false), "times");
 
     /// <summary>The draws that miss the truth without a warning, and those that are warned of.</summary>
-    private (int Silent, int Flagged) Count(string name)
+    private (int Silent, int Flagged) Count(string name, Design design)
     {
-        var design = Designs[name];
         int covered = 0;
         int warned = 0;
         int refused = 0;
