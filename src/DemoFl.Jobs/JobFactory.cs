@@ -6,6 +6,10 @@ namespace DemoFl.Jobs;
 /// <summary>Builds a runnable job from its settings, loading its data and any initial model. Thread-safe.</summary>
 internal static class JobFactory
 {
+    /// <summary>Builds the job for nodes with their own data, which the synthetic images of the default <c>data</c> do not fit.</summary>
+    /// <inheritdoc cref="Make(JobValues)" path="/exception"/>
+    public static Job MakeForSites(JobValues values) => Make(RuleKey.RequireOwnRootData(values)).WithoutDefaultTestSet(values.Given.Keys);
+
     /// <summary>Builds the job, of any task, for <c>Server.StartAsync</c>.</summary>
     /// <exception cref="FormatException">
     /// The model or dataset is unknown, or model, dataset and initial model do not match. May be a <see cref="SettingsException"/>.

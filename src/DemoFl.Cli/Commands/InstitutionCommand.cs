@@ -114,7 +114,7 @@ internal sealed class InstitutionCommand
         ServerCommand.RequireNoReaders(values);
         using var owner = Owner.Read(parsed, parsed.GetValue(_keys)!, _data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
-        var job = StoredJob.Make(folder, RuleKey.RequireOwnRootData(values), JobFactory.Make).WithoutDefaultTestSet(values.Given.Keys);
+        var job = StoredJob.Make(folder, values, JobFactory.MakeForSites);
         Hosting.Processes.ManagedHeap.Compact();
         string keys = parsed.GetValue(_keys)!.FullName;
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));

@@ -48,7 +48,7 @@ internal static class ClusterHost
         string folder = ready.Settings.Folder;
         RunHost.RequireSameJob(ready.Settings with { Resume = RunPlace.HoldsRun(folder) }, values);
         bool isNew = !StoredJob.HasRun(folder);
-        var job = StoredJob.Make(folder, RuleKey.RequireOwnRootData(values), JobFactory.Make).WithoutDefaultTestSet(values.Given.Keys);
+        var job = StoredJob.Make(folder, values, JobFactory.MakeForSites);
         Processes.ManagedHeap.Compact();
         var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level), CommandContext.Current.Clock);
         if (isNew)

@@ -50,9 +50,8 @@ internal static class RunHost
 
         Relay.Job Make(JobValues settings)
         {
-            var job = JobFactory.Make(ready.Settings.IsLocalRun ? settings : RuleKey.RequireOwnRootData(settings));
+            var job = ready.Settings.IsLocalRun ? JobFactory.Make(settings) : JobFactory.MakeForSites(settings);
             job = job with { Submission = new() { GivenKeys = givenKeys ?? job.Submission.GivenKeys } };
-            job = ready.Settings.IsLocalRun ? job : job.WithoutDefaultTestSet(values.Given.Keys);
             testRows = TestRowsOf(job, settings);
             var training = job.Rules.Training with { IsRepeatable = isRepeatable };
             return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };

@@ -64,6 +64,18 @@ public sealed class StoredJobTests : FolderTests
     }
 
     [Fact]
+    public void Submission_FltrustWithoutData_IsRefusedUnlessItIsStored()
+    {
+        IJobDesk desk = new JobDesk();
+        var sent = new JobBundle(JobFile.Read(null, ["rule=fltrust", "layout=plain"]), "job").Submission.Settings.ToDictionary();
+
+        var refusal = Assert.Throws<JobRefusedException>(() => desk.ReadUpload(sent));
+
+        Assert.StartsWith("rule is fltrust, which needs clean examples", refusal.Message, StringComparison.Ordinal);
+        Assert.NotNull(desk.Make(sent).Rule);
+    }
+
+    [Fact]
     public void Bundle_TableNamedAsSchema_IsNotSent() =>
         Assert.Throws<InvalidDataException>(() =>
             new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job")
