@@ -52,17 +52,20 @@ internal sealed record Job(
         {
             if (Subject is null)
             {
-                return new TrainingDefinition(this) { Task = Traits, Rules = Rules };
+                return new TrainingDefinition(this) { Task = Traits, Rules = Rules, Ended = Ended };
             }
 
             var begin = Begin ?? new SubjectState(Blob.CopyOf(Start.Span));
             var rounds = Submission.GivenKeys is { } keys ? Subject.WithGivenKeys(keys) : Subject;
-            return new SumsDefinition(rounds, begin, Parameters.Length) { Task = Traits, Rules = Rules };
+            return new SumsDefinition(rounds, begin, Parameters.Length) { Task = Traits, Rules = Rules, Ended = Ended };
         }
     }
 
     /// <summary>Set from the task registry; a job that a program builds itself has those of training.</summary>
     internal TaskTraits Traits { private get; init; } = TrainingTraits;
+
+    /// <inheritdoc cref="RunDefinition.Ended"/>
+    internal NextStep.End? Ended { private get; init; }
 
     /// <inheritdoc cref="JobDescription"/>
     internal JobDescription Description { get; init; } = new();

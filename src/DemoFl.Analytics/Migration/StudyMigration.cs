@@ -41,8 +41,8 @@ internal static class StudyMigration
     }
 
     /// <summary>
-    /// An unfinished plan that cannot be continued begins again with its roll call. Refusing it would fail its job, and a service deletes
-    /// the checkpoints of a failed query. A plan that has settled no longer has its first list of sites, and is refused.
+    /// An unfinished plan that cannot be continued begins again with its roll call. A plan that has settled no longer has its first list of
+    /// sites, and is refused.
     /// </summary>
     /// <exception cref="InvalidDataException">The plan can neither be continued nor begin again.</exception>
     public static PlanState Open(PlanState stored)

@@ -17,6 +17,9 @@ internal abstract class RunDefinition
 
     public required CoordinatorRules Rules { get; init; }
 
+    /// <summary>The stored end of a finished run whose state the task cannot continue; otherwise null.</summary>
+    public NextStep.End? Ended { private get; init; }
+
     /// <summary>The declaration of the job's main rounds.</summary>
     public abstract Declaration Declaration { get; }
 
@@ -65,7 +68,7 @@ internal abstract class RunDefinition
     public abstract SubjectState Restore(RunProgress progress);
 
     /// <summary>The step with which a run begins or resumes.</summary>
-    public NextStep NextAfter(RunProgress progress) => CreateRounds().Next(Restore(progress));
+    public NextStep NextAfter(RunProgress progress) => Ended ?? CreateRounds().Next(Restore(progress));
 
     /// <summary>Describes a round's result for storage; the inverse of <see cref="Restore"/>.</summary>
     public virtual RoundCommit CommitOf(Round round, int parties, SubjectStep step) =>

@@ -40,12 +40,7 @@ internal static class StoredJob
     public static Relay.Job Load(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
         var job = make(ValuesIn(folder, values));
-        if (values.HasSchema && HasRun(folder))
-        {
-            EarlierRuns.RequireSameReading(new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints)).Newest?.Path, job.Table);
-        }
-
-        return job;
+        return values.HasSchema && HasRun(folder) ? EarlierRuns.Resumed(folder, job) : job;
     }
 
     /// <summary>The settings with the folder's copies of their files, if it holds a run; otherwise as given.</summary>
@@ -53,17 +48,8 @@ internal static class StoredJob
         HasRun(folder) ? values.ForResuming().WithInputsIn(folder) : values;
 
     /// <summary>The settings of a ledger job, whose folder may hold its ledger.</summary>
-    public static JobValues ForLedger(string folder, JobValues values)
-    {
-        if (!values.HasSchema || !LedgerRun.LedgerIn(folder).Exists)
-        {
-            return values;
-        }
-
-        var resumed = values.ForResuming();
-        EarlierRuns.RequireSameReading(Path.Combine(folder, LedgerModel.FileName), LedgerJob.TaskOf(resumed));
-        return resumed;
-    }
+    public static JobValues ForLedger(string folder, JobValues values) =>
+        values.HasSchema && LedgerRun.LedgerIn(folder).Exists ? EarlierRuns.ReadingFor(folder, values.ForResuming()) : values;
 
     /// <summary>Whether a server, a cluster's member or an institution has begun a run in the folder.</summary>
     public static bool HasRun(string folder) => TextOf(folder) is not null;

@@ -1,3 +1,5 @@
+using DemoFl.Tables;
+
 namespace DemoFl.Jobs;
 
 // Release 8 accepted as.Date of a time, and schemas with a declaration that has no effect. A new job is refused for either.
@@ -9,6 +11,9 @@ internal sealed partial class JobValues
     /// <summary>Whether the job's run has begun, and so keeps its reading of the schema.</summary>
     private bool HasBegun { get; init; }
 
+    /// <summary>Whether the job continues a ledger of release 3, which read typed durations as seconds.</summary>
+    private bool KeepsSeconds { get; init; }
+
     /// <summary>
     /// The settings that a service has stored. Their expressions are not rewritten: releases 7 and earlier stored some of R's notation with
     /// another meaning, which a retry keeps.
@@ -18,4 +23,12 @@ internal sealed partial class JobValues
     /// <summary>The settings with which to resume a run.</summary>
     /// <exception cref="FormatException">An expression is malformed.</exception>
     internal JobValues ForResuming() => new(SubmittedExpressions.Apply(this)) { HasStoredExpressions = true, HasBegun = true };
+
+    internal JobValues WithDurationsInSeconds() => new(this) { KeepsSeconds = true };
+
+    private TableSchema ReadStoredSchema(string path)
+    {
+        var schema = TableSchema.ReadStored(path);
+        return KeepsSeconds ? schema.WithDurationsInSeconds() : schema;
+    }
 }

@@ -25,6 +25,7 @@ internal sealed partial class JobValues
         _given = given ?? other._given;
         HasStoredExpressions = other.HasStoredExpressions;
         HasBegun = other.HasBegun;
+        KeepsSeconds = other.KeepsSeconds;
     }
 
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>
@@ -58,7 +59,7 @@ internal sealed partial class JobValues
 
     /// <summary>Reads a schema file for this job.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
-    public TableSchema ReadSchema(string path) => HasBegun ? TableSchema.ReadStored(path) : TableSchema.Read(path);
+    public TableSchema ReadSchema(string path) => HasBegun ? ReadStoredSchema(path) : TableSchema.Read(path);
 
     /// <summary>A key's value. While a job is being checked, an invalid number reads as 0, and any other invalid value as the default.</summary>
     internal T Get<T>(JobSetting<T> setting)

@@ -173,13 +173,17 @@ internal sealed class JobLoop(
                 throw;
             }
 
-            return (JobState.Failed, new JobOutcome(Succeeded: false, e.Message, Checkpoint: null));
+            // A failed query loses its checkpoints. One that the server cannot open has not been refused for its sums, so it keeps them.
+            bool keepsSums = e is InvalidDataException or JobRefusedException && !entry.HasModel && !entry.IsDriven && HasCommitted(entry);
+            return (keepsSums ? JobState.Stopped : JobState.Failed, new JobOutcome(Succeeded: false, e.Message, Checkpoint: null));
         }
     }
 
     /// <summary>After a crash or a failover, a job's entry lacks the rounds of its last turn.</summary>
-    private bool MayHaveCommitted(JobEntry entry) =>
-        _isFirstTurn || entry.RoundsCommitted > 0 || JobFolder.ProgressIn(store.FolderOf(entry.Number))?.CommittedRounds > 0;
+    private bool MayHaveCommitted(JobEntry entry) => _isFirstTurn || HasCommitted(entry);
+
+    private bool HasCommitted(JobEntry entry) =>
+        entry.RoundsCommitted > 0 || JobFolder.ProgressIn(store.FolderOf(entry.Number))?.CommittedRounds > 0;
 
     private async Task<(JobState, JobOutcome)> RunTurnAsync(JobEntry entry, Job loaded, CancellationToken stop)
     {

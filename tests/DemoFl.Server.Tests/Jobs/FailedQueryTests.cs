@@ -74,6 +74,23 @@ public sealed class FailedQueryTests : FolderTests
         await server.FinishAsync(succeeded: true);
     }
 
+    [Theory]
+    [InlineData(2u, JobState.Stopped)]
+    [InlineData(0u, JobState.Failed)]
+    internal async Task Service_CannotOpenAStoredQuery_KeepsItsCommittedSums(uint committed, JobState end)
+    {
+        var store = JobStore.Open(Folder.Path);
+        await store.AddAsync(new JobEntry { IsQuery = true, RoundsCommitted = committed }, source: null, default);
+        WriteState(store.FolderOf(1));
+
+        // An unreadable journal is refused in the same way as a state that cannot be continued.
+        File.WriteAllText(Path.Combine(store.FolderOf(1), RunFiles.Journal), "no journal");
+        await using var service = await TestService.StartAsync(Folder.Path);
+
+        Assert.Equal(end, (await service.UntilAsync(1, JobStore.IsOver)).State);
+        Assert.Equal(committed > 0, File.Exists(Path.Combine(store.FolderOf(1), State)));
+    }
+
     private static void WriteState(string folder)
     {
         Directory.CreateDirectory(Path.Combine(folder, RunFiles.Checkpoints));
