@@ -16,7 +16,10 @@ internal static class JobAccess
     public static string[] ReadersOf(JobEntry job) => JobReaders.Of(job.Settings, job.Author);
 
     /// <summary>Whether a user may see the job. The caller is null without a token, even on the server's machine.</summary>
-    public static bool MaySee(Caller? caller, JobEntry job) =>
+    public static bool MaySee(Caller? caller, JobEntry job) => !job.IsDeleted && IsReader(caller, job);
+
+    /// <summary>Like <see cref="MaySee"/>, but also for a deleted proposal, whose readers still see its project.</summary>
+    public static bool IsReader(Caller? caller, JobEntry job) =>
         !IsRestricted(job) || (caller is not null && (caller.IsAdministrator || ReadersOf(job).Contains(caller.Name)));
 
     /// <summary>Whether a user may stop, resume or delete the job.</summary>

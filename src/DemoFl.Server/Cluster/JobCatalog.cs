@@ -39,8 +39,9 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
     /// <summary>Strips the server-local folder from a job for replication.</summary>
     public static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
 
-    /// <summary>Orders the records of one job: by resumption, then by whether its results are final.</summary>
-    public static (long Resumed, bool IsFinal) StageOf(JobEntry job) => (job.ResumedUnixMs, job.Results.Count > 0);
+    /// <summary>Orders the records of one job: by resumption, then by whether its results are final, then by deletion.</summary>
+    public static (long Resumed, bool IsFinal, bool IsDeleted) StageOf(JobEntry job) =>
+        (job.ResumedUnixMs, job.Results.Count > 0, job.IsDeleted);
 
     /// <summary>The journal of a suspended, failed or stopped job; empty for others.</summary>
     public IReadOnlyList<JournalRecord> SuspendedRun(uint number) => Array.Find(_jobs, j => j.Job.Number == number)?.Run ?? [];

@@ -11,7 +11,7 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobAdoption
 {
     private readonly ILogger _logger = listener.Loggers.CreateLogger<JobHousekeeping>();
 
-    /// <summary>Migrates the records of the finished jobs, and then applies the retention limit after every change.</summary>
+    /// <summary>Migrates the records of the finished jobs, and then removes the expired ones after every change.</summary>
     public async Task RunAsync(JobEntry[] finished, CancellationToken stop)
     {
         foreach (var job in finished)
@@ -19,10 +19,10 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobAdoption
             await TryAsync(job, () => store.ChangeAsync(job.Number, adoption.Adopt));
         }
 
-        while (keptJobs is { } kept)
+        while (true)
         {
             var change = store.Change;
-            foreach (var job in store.All.Where(MayExpire).OrderBy(j => j.EndedUnixMs).SkipLast(kept))
+            foreach (var job in Expired())
             {
                 await TryAsync(job, () => ExpireAsync(job));
             }
@@ -42,6 +42,14 @@ internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobAdoption
                 DamageLog.JobFilesUnusable(_logger, job.Number, e.Message);
             }
         }
+    }
+
+    /// <summary>The deleted proposals of projects that have ended, and the oldest jobs beyond the retention limit.</summary>
+    private JobEntry[] Expired()
+    {
+        var byDeletion = store.All.ToLookup(job => job.IsDeleted);
+        var surplus = keptJobs is { } kept ? byDeletion[false].Where(MayExpire).OrderBy(job => job.EndedUnixMs).SkipLast(kept) : [];
+        return [.. byDeletion[true].Where(MayExpire), .. surplus];
     }
 
     /// <summary>A project's jobs find its terms in its proposal, which therefore stays until the project has ended.</summary>

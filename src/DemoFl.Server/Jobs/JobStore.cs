@@ -244,6 +244,9 @@ internal sealed partial class JobStore
             if (isAnswer || Listed(Find(number)).Contains(file))
             {
                 Move(source, Path.Combine(FolderOf(number), file.Name));
+
+                // Housekeeping cannot tell whether a project has ended before it has the terms.
+                Signal();
             }
         }
     }

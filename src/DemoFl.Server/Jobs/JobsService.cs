@@ -79,13 +79,14 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
             {
                 await FetchAsync(job, job.Inputs, cancellation);
             }
-            catch (RpcException) when (request.Name is "" || !JobAccess.MaySee(caller, job))
+            catch (RpcException) when (request.Name is "" || !JobAccess.IsReader(caller, job))
             {
                 // One lost proposal must not hide the others. Asking for it by name gives the reason.
                 continue;
             }
 
-            if (Proposals.TermsOf(book, job) is { } terms && (JobAccess.MaySee(caller, job) || terms.Scope.Analysts.Contains(caller.Name)))
+            bool isReader = JobAccess.IsReader(caller, job);
+            if (Proposals.TermsOf(book, job) is { } terms && (isReader || terms.Scope.Analysts.Contains(caller.Name)))
             {
                 await responseStream.WriteAsync(Proposals.EntryOf(job, terms, Presence, ExclusionOf), cancellation);
             }
@@ -135,7 +136,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
     public Task<JobEntry> DeleteAsync(uint number, Caller caller, CancellationToken cancellation) => ChangeAsync(async () =>
     {
         var job = Finished(Own(book.FindDamaged(number) ?? Find(number, caller) ?? throw NoJob(number), caller, "delete"));
-        if (await book.DeleteAsync(job.Number))
+        if (await Proposals.TryHideAsync(book, job, clock.GetUtcNow(), cancellation) || await book.DeleteAsync(job.Number))
         {
             caller.Audit("delete", job);
         }

@@ -8,7 +8,10 @@ using DemoFl.Wire;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>A service's projects. Each is the job that has proposed it, and the nodes report how it stands at their sites.</summary>
+/// <summary>
+/// A service's projects. Each is stored in the job that has proposed it, and the nodes report how it stands at their sites. That record
+/// stays until the project has ended, even if the job is deleted.
+/// </summary>
 internal static class Proposals
 {
     /// <summary>Whether a job is the proposal of this name or number. An empty name stands for every proposal.</summary>
@@ -41,6 +44,29 @@ internal static class Proposals
         }
     }
 
+    /// <summary>
+    /// Marks a finished proposal as deleted, if its project has not ended. Returns false for any other job, which can be removed at once.
+    /// So can a proposal whose terms are lost, because it would block its name.
+    /// </summary>
+    public static async Task<bool> TryHideAsync(JobStore store, JobEntry job, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (IsNamed(job, name: "") && store.Cluster is { } cluster)
+        {
+            await cluster.FetchAsync(job, job.Inputs, cancellation);
+        }
+
+        if (TermsOf(store, job) is not { } terms || terms.Scope.HasEndedAt(now))
+        {
+            return false;
+        }
+
+        var stored = await store.ChangeAsync(job.Number, AsDeleted);
+        return stored is { IsDeleted: true };
+
+        // The job may have been resumed meanwhile.
+        static JobEntry? AsDeleted(JobEntry latest) => JobStore.IsOver(latest) ? new JobEntry(latest) { IsDeleted = true } : null;
+    }
+
     public static ProjectEntry EntryOf(JobEntry job, ProjectTerms terms, NodePresence presence, Func<string, string?> exclusionOf)
     {
         var entry = new ProjectEntry
@@ -48,6 +74,7 @@ internal static class Proposals
             Number = job.Number,
             Author = job.Author,
             Terms = terms.Text,
+            IsJobDeleted = job.IsDeleted,
         };
         var standings = presence.StandingsOf(terms.Request.Id);
         var online = presence.Online.Select(node => node.Name).ToHashSet();

@@ -42,7 +42,7 @@ internal sealed class JobsView
     public IReadOnlyList<JobEntry> ListedFor(Caller? caller) => Latest(_store.Shown.Where(job => JobAccess.MaySee(caller, job)));
 
     /// <summary>The jobs that a user may not see.</summary>
-    public IReadOnlyList<JobEntry> HiddenFrom(Caller? caller) => [.. _store.All.Where(job => !JobAccess.MaySee(caller, job))];
+    public IReadOnlyList<JobEntry> HiddenFrom(Caller? caller) => [.. _store.All.Where(job => !JobAccess.IsReader(caller, job))];
 
     /// <summary>The oldest stalled jobs, each as a line with its reason.</summary>
     public IEnumerable<string> Stalled(Caller? caller) =>

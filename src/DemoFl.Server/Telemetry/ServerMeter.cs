@@ -83,7 +83,7 @@ internal sealed class ServerMeter : IDisposable
             yield break;
         }
 
-        var byState = jobs.ToLookup(StateLabel);
+        var byState = jobs.Where(job => !job.IsDeleted).ToLookup(StateLabel);
         foreach (string state in States)
         {
             yield return new Measurement<int>(byState[state].Count(), Tag("demofl.job.state", state));
@@ -107,7 +107,7 @@ internal sealed class ServerMeter : IDisposable
 
     private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock)
     {
-        var failed = jobs.Where(job => job.State == JobState.Failed);
+        var failed = jobs.Where(job => job is { State: JobState.Failed, IsDeleted: false });
         if (failed.MaxBy(job => job.EndedUnixMs) is not { } last)
         {
             return [];

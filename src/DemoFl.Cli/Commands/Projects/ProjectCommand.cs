@@ -105,7 +105,7 @@ internal sealed class ProjectCommand
 
         // A script that is run again proposes nothing new, unless its earlier proposal no longer reaches the owners.
         var newest = known.LastOrDefault(entry => entry.Author == caller && ProjectTerms.Find(entry.Terms)?.Name == terms.Name);
-        var earlier = newest?.Terms == terms.Text ? await client.ShowAsync(newest.Number) : null;
+        var earlier = newest is { IsJobDeleted: false } && newest.Terms == terms.Text ? await client.ShowAsync(newest.Number) : null;
         bool isCurrent = earlier?.State is V1.JobState.Waiting or V1.JobState.Running or V1.JobState.Succeeded;
         var job = isCurrent ? earlier! : await ProjectSubmission.ProposeAsync(client, terms);
         var error = parsed.InvocationConfiguration.Error;
