@@ -377,7 +377,7 @@ internal sealed class NodeLoop : IDisposable
                 _rounds.Hold(m);
                 break;
             case NodeEffect.PrepareUpdate m:
-                _rounds.Prepare(m.Spec);
+                _rounds.Prepare(m.Spec, _machine.Leaders);
                 break;
             case NodeEffect.MaskUpdate m:
                 _rounds.Mask(m);

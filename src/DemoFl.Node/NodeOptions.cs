@@ -74,17 +74,8 @@ internal sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.IsQueued"/>
     internal Func<bool>? IsQueued { get; init; }
 
-    /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
-    internal Action? BeforeAnswer { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.ObjectionToParties"/>
-    internal Func<RoundOrder, string?>? ObjectionToParties { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.ChargeProject"/>
-    internal Func<RoundOrder, Learning.PartyAnswer, Privacy.OwnerBook?>? ChargeProject { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.BeforeVector"/>
-    internal Action? BeforeVector { get; init; }
+    /// <inheritdoc cref="AnswerGate.Grant"/>
+    internal IJobGrant? Grant { get; init; }
 
     /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
     internal SpendingRule? Spending { get; init; }

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Learning;
 
 namespace DemoFl.Ledger.Tests;
@@ -47,17 +48,23 @@ public sealed class NoiseTests : IDisposable
     {
         var terms = _made.Terms with { Schedule = new EpsilonSchedule(1, 5, false) };
         var genesis = LedgerState.Begin(terms);
-        var charged = new List<long>();
+        using var temporary = new TemporaryFolder();
+        using var folder = OwnerFolder.Take(temporary.Path, "alice");
+        using var record = OwnerRecord.Open(folder, "alice");
+        var rounds = new RoundBudget(folder);
+        var gate = new AnswerGate(new OwnerRules(new OwnerPolicy(), rounds), record, spending: null);
         var sent = new List<Contribution>();
-        var own = new OwnVector(_made.SettingsOf(0, terms) with { Blocks = 5, Charge = charged.Add });
+        var own = new OwnVector(_made.SettingsOf(0, terms) with { Blocks = 5, Gate = gate });
         var fork = After(genesis, value: 1);
         foreach (var state in new[] { After(genesis), fork, After(fork) })
         {
-            sent.Add(await own.MakeAsync(state, () => true, default).SingleAsync());
+            sent.Add((await own.MakeAsync(state, () => true, default).SingleAsync()).Vector);
             Assert.True(sent[^1].IsSigned(terms, state.Last));
         }
 
-        Assert.Equal([4, 3], charged);
+        var logged = RecordReader.Read(folder.Path).Lines.Where(line => line.Event == LogKind.Vector);
+        Assert.Equal([2L, 2, 3], logged.Select(line => line.Count(LogField.Round)));
+        Assert.Equal(2, rounds.Used.Total);
         Assert.Equal(sent[0].Hash, sent[1].Hash);
     }
 

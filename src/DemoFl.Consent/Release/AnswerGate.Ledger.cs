@@ -38,11 +38,6 @@ internal sealed partial class AnswerGate
         _rules.Budget?.Take();
     }
 
-    /// <summary>Records a block's gradient before it leaves.</summary>
-    /// <exception cref="RecordException">Nothing can be written, so the gradient must not leave.</exception>
-    public void ReleaseBlock(long block, ReadOnlySpan<byte> vector) =>
-        record?.Require(RecordNote.LedgerVector(block, vector.Length, Hash256.Of(vector)));
-
     private void Require(IEnumerable<PolicyRefusal> refusals)
     {
         if (OwnerRules.Refusal([.. refusals]) is { Reason: var reason })

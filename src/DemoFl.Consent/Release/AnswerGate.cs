@@ -8,7 +8,7 @@ namespace DemoFl.Consent;
 /// <summary>
 /// The one check that a party's answers and a leader's sums pass before they leave a node. It compares each round's
 /// <see cref="Declaration"/> with the owner's policy, requires the entry in the disclosure log, charges the budgets and writes the
-/// owner's record. Thread-safe.
+/// owner's record. Senders get its verdict as a <see cref="Permit"/>. Thread-safe.
 /// </summary>
 /// <param name="rules">The owner's policy and count of rounds; null without a policy file.</param>
 /// <param name="record">The owner's record, or null.</param>
@@ -19,17 +19,18 @@ internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record,
 
     private readonly OwnerRules _rules = rules ?? NoRules;
 
+    /// <summary>For a ledger party that has no dataset, or whose user holds all of them.</summary>
+    public static AnswerGate WithoutOwner => new(rules: null, record: null, spending: null);
+
     public NodeId Self { get; init; }
 
     public string? Dataset { get; init; }
 
-    public Action? BeforeAnswer { get; init; }
+    /// <summary>Null if the job needs no decision of the owner's.</summary>
+    public IJobGrant? Grant { get; init; }
 
-    public Action? BeforeVector { get; init; }
-
-    public Func<RoundOrder, string?>? ObjectionToParties { get; init; }
-
-    public Func<RoundOrder, PartyAnswer, OwnerBook?>? ChargeProject { get; init; }
+    /// <summary>The reason that the owner has paused the node or left a run, or null. The node's loop may not have noticed yet.</summary>
+    public Func<RunId, string?>? StopOf { get; init; }
 
     public ITrustPolicy? Trust { get; init; }
 
@@ -151,9 +152,9 @@ internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record,
     /// <exception cref="NoAnswerException">The owner has withdrawn, the answer is not logged, or the budget is too small.</exception>
     public OwnerBook? Charge(RoundOrder order, PartyAnswer answer)
     {
-        BeforeAnswer?.Invoke();
+        RequireNotStopped(order.Run);
         RequireEntry(Declarations.Of(order), answer);
-        var ofProject = ChargeProject?.Invoke(order, answer);
+        var ofProject = Grant?.Charge(order, answer);
         if (order.Noise is not { } noise || spending is null)
         {
             return answer.Book ?? ofProject;
@@ -167,29 +168,22 @@ internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record,
         return book;
     }
 
-    /// <summary>Counts the round and records a party's vector, before its first byte leaves.</summary>
-    /// <param name="order">The round request.</param>
-    /// <param name="counts">False for a blank answer, and for a vector that is sent again to a replacement leader.</param>
-    /// <param name="note">Describes the vector; called only if the owner keeps a record.</param>
-    /// <param name="key">Describes the release that ends the upload, or null.</param>
+    /// <summary>The last check before the first byte of a party's vector leaves.</summary>
     /// <exception cref="RecordException">Nothing can be written, so the vector must not leave.</exception>
-    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note, RecordNote? key = null)
+    public void ChargeVector(RoundOrder order, bool countsRound)
     {
-        BeforeVector?.Invoke();
-        if (counts)
+        RequireNotStopped(order.Run);
+        Grant?.BeforeVector();
+        if (countsRound)
         {
             _rules.Budget?.Take(isRoundZero: order.Round == default);
         }
-
-        record?.Require(key is null ? [note()] : [note(), key]);
     }
 
-    /// <summary>Records a leader's sum before it leaves.</summary>
-    /// <exception cref="RecordException">Nothing can be written, so the sum must not leave.</exception>
-    public void ReleaseSum(RoundOrder order, Attempt attempt, int parties, long byteLength) =>
-        record?.Require(RecordNote.Sum(order, attempt, parties, byteLength));
+    /// <inheritdoc cref="OwnerRecord.Require"/>
+    public void Record(params RecordNote[] notes) => record?.Require(notes);
 
-    /// <summary>Tries the writes of <see cref="ReleaseVector"/>, without counting a round. The record gets its pending counts.</summary>
+    /// <summary>Tries the writes of <see cref="Permit.ForVector"/>, without counting a round. The record gets its pending counts.</summary>
     public bool CanRecord()
     {
         try
@@ -201,6 +195,14 @@ internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record,
         catch (RecordException)
         {
             return false;
+        }
+    }
+
+    private void RequireNotStopped(RunId run)
+    {
+        if (StopOf?.Invoke(run) is { } reason)
+        {
+            throw new NoAnswerException(reason);
         }
     }
 
@@ -224,7 +226,7 @@ internal sealed partial class AnswerGate(OwnerRules? rules, OwnerRecord? record,
         );
 
     private PartyRefusal? OutsideProject(RoundOrder order) =>
-        ObjectionToParties?.Invoke(order) is { } reason ? new PartyRefusal(reason, reason) : null;
+        Grant?.ObjectionToParties(order) is { } reason ? new PartyRefusal(reason, reason) : null;
 
     private JobFacts FactsOf(JobFacts job) => job with { Dataset = Dataset };
 

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Runtime.InteropServices;
 using DemoFl.Consent;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Policies;
@@ -69,8 +68,7 @@ internal sealed record LedgerInstitution
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
             Stays = json ? null : output.WriteLine,
-            Charge = Gate is null ? null : new LedgerBudget(Gate, Terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
-            Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
+            Gate = Gate ?? AnswerGate.WithoutOwner,
             LostVotes = block =>
                 lines.Warn(
                     LedgerCodes.VotesLost.Of(

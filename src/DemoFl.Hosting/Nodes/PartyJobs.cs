@@ -8,6 +8,7 @@ using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -65,11 +66,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         SpendingRule? spending = null;
         return new JobData(rules, host.FloorsNow, trainer, handlers, Spending, HasChanged)
         {
-            BeforeAnswer = BeforeAnswer,
-            ObjectionToParties = (current, order) => PartyProjects.ObjectionToParties(current, Consent, order),
-            ChargeProject = Consent.Projects.Release,
+            GrantOf = current => new JobGrant(current, Consent, code, BeforeAnswer),
             IsQueued = code?.IsQueued,
-            BeforeVector = (code as CodeRun)?.Terms.EnterTable,
             SitePlace = () => OpenSitePlace(dataset, offer, log),
             CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
             HasCodeOf = later => OpenCode(later) == code,
@@ -353,4 +351,17 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
                 Tell = line => host.Owner.Notifier?.Say(line),
             },
         };
+
+    private sealed class JobGrant(JobOffer offer, JobConsent consent, ISupervisedJob? code, Action<JobOffer> beforeAnswer) : IJobGrant
+    {
+        public string? ObjectionToParties(RoundOrder order) => PartyProjects.ObjectionToParties(offer, consent, order);
+
+        public OwnerBook? Charge(RoundOrder order, PartyAnswer answer)
+        {
+            beforeAnswer(offer);
+            return consent.Projects.Release(offer, order, answer);
+        }
+
+        public void BeforeVector() => (code as CodeRun)?.Terms.EnterTable?.Invoke();
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Consent;
 using DemoFl.Ledger;
 using DemoFl.Relay.Members;
 
@@ -22,14 +23,8 @@ internal sealed record LedgerMemberSettings : PeerPlace
     /// <summary>Receives a sentence that names the peers for which this one stays.</summary>
     internal Action<string>? Stays { get; init; }
 
-    /// <summary>
-    /// Charges the privacy budget before each vector is computed. Takes the number of remaining blocks and throws if the budget cannot
-    /// cover them. Null if there is no budget.
-    /// </summary>
-    public Action<long>? Charge { get; init; }
-
-    /// <inheritdoc cref="LedgerNodeSettings.Release"/>
-    internal Action<long, Contribution>? Release { get; init; }
+    /// <summary>Charges and records each gradient before it leaves.</summary>
+    public required AnswerGate Gate { get; init; }
 
     /// <inheritdoc cref="LedgerNodeSettings.LostVotes"/>
     internal Action<long>? LostVotes { get; init; }

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Protocol;
 using DemoFl.Wire;
 
@@ -176,8 +177,9 @@ internal sealed class LedgerNode
                 return null;
             }
 
-            await foreach (var own in _own.MakeAsync(state, () => _generation != generation, stop))
+            await foreach (var (own, permit) in _own.MakeAsync(state, () => _generation != generation, stop))
             {
+                permit.Require(Payload.Vector, run: default, new Round((ulong)state.Height + 1));
                 _vectors.Own(state.Last, own);
                 Take(state.Last, own);
                 _settings.Ways.Offer(state.Last, own);

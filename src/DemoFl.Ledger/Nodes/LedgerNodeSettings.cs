@@ -1,3 +1,5 @@
+using DemoFl.Consent;
+
 namespace DemoFl.Ledger;
 
 /// <summary>Settings and dependencies of one ledger party.</summary>
@@ -24,14 +26,11 @@ internal sealed record LedgerNodeSettings
     /// <summary>Receives events; may be null.</summary>
     public ILedgerObserver? Observer { get; init; }
 
-    /// <summary>
-    /// Charges the privacy budget before a vector is made. Receives the number of remaining blocks and throws if the budget cannot cover
-    /// them. Null without a budget.
-    /// </summary>
-    public Action<long>? Charge { get; init; }
+    /// <summary>Charges and records each gradient. A local run, whose gradients stay in the process, needs no owner.</summary>
+    public AnswerGate Gate { get; init; } = AnswerGate.WithoutOwner;
 
-    /// <summary>Records a new vector, with its block number, before it is stored or sent. Throws if it must not leave.</summary>
-    internal Action<long, Contribution>? Release { get; init; }
+    /// <summary>The file of <see cref="LedgerBudget"/>; null in a local run.</summary>
+    public string? Receipt { get; init; }
 
     /// <summary>Receives, once, the height of a peer's block with a vote of this party that its storage lacks.</summary>
     internal Action<long>? LostVotes { get; init; }

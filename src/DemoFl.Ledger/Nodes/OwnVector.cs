@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Protocol;
 
@@ -9,6 +11,7 @@ namespace DemoFl.Ledger;
 internal sealed class OwnVector(LedgerNodeSettings settings)
 {
     private readonly Lock _gate = new();
+    private readonly LedgerBudget _budget = new(settings.Gate, settings.Terms, settings.Blocks, settings.Receipt);
     private (long Height, Contribution Vector)? _highest;
 
     /// <summary>
@@ -18,7 +21,7 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
     /// <param name="state">State after the parent block.</param>
     /// <param name="isOver">Whether the block is committed.</param>
     /// <param name="stop">Cancels the enumeration.</param>
-    public async IAsyncEnumerable<Contribution> MakeAsync(
+    public async IAsyncEnumerable<(Contribution Vector, Permit Permit)> MakeAsync(
         LedgerState state,
         Func<bool> isOver,
         [EnumeratorCancellation] CancellationToken stop
@@ -29,10 +32,10 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
             yield break;
         }
 
-        var made = LoadOrMake(state);
+        var (made, permit) = LoadOrMake(state);
         if (!settings.Terms.HasPseudonyms || made.By is not null)
         {
-            yield return made;
+            yield return (made, permit);
         }
 
         if (!settings.Terms.HasPseudonyms)
@@ -51,7 +54,7 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
                     settings.Memory.SaveOwn(state.Last, signed);
                 }
 
-                yield return signed;
+                yield return (signed, permit);
                 await Task.Delay(2 * settings.Patience, settings.Clock, stop);
             }
             else if (turn % holders == holders - 1)
@@ -61,21 +64,20 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
         }
     }
 
-    private Contribution LoadOrMake(LedgerState state)
+    private (Contribution Vector, Permit Permit) LoadOrMake(LedgerState state)
     {
         lock (_gate)
         {
-            if (settings.Memory.FindOwn(state.Last) is not { } own)
+            var stored = settings.Memory.FindOwn(state.Last);
+            var own = stored ?? Make(state);
+            var permit = Permit.ForGradient(settings.Gate, state.Height + 1, MemoryMarshal.AsBytes(own.Vector.AsSpan()));
+            if (stored is null && !settings.Terms.HasPseudonyms)
             {
-                own = Make(state);
-                if (!settings.Terms.HasPseudonyms)
-                {
-                    settings.Memory.SaveOwn(state.Last, own);
-                }
+                settings.Memory.SaveOwn(state.Last, own);
             }
 
             _highest = _highest?.Height > state.Height ? _highest : (state.Height, own);
-            return own;
+            return (own, permit);
         }
     }
 
@@ -87,10 +89,9 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
             return settings.Holder.Repeat(vector, state.Last);
         }
 
-        settings.Charge?.Invoke(settings.Blocks - state.Height);
-        var made = settings.Holder.Contribute(state);
-        settings.Release?.Invoke(state.Height + 1, made);
-        return made;
+        var charged = _budget.Charge(settings.Blocks - state.Height);
+        charged.Require(Payload.Charged, run: default, new Round((ulong)state.Height + 1));
+        return settings.Holder.Contribute(state);
     }
 
     /// <summary>

@@ -14,10 +14,8 @@ internal static class NodeGate
         {
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
-            BeforeAnswer = options.BeforeAnswer,
-            BeforeVector = options.BeforeVector,
-            ObjectionToParties = options.ObjectionToParties,
-            ChargeProject = options.ChargeProject,
+            Grant = options.Grant,
+            StopOf = run => options.Jobs?.Controls?.HoldupOf(run)?.Told,
             Trust = options.Trust,
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,

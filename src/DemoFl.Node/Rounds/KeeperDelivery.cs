@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Sealing;
 using DemoFl.V1;
@@ -50,7 +51,8 @@ internal sealed class KeeperDelivery(ServerSession session, NodeChannels channel
     /// <summary>In its turn: sends the vector.</summary>
     /// <exception cref="RpcException">The receiver could not be reached.</exception>
     /// <exception cref="OperationCanceledException">It was given up, or the slot has another holder.</exception>
-    public Task SendAsync(RoundOrder spec, PreparedUpdate update, CancellationToken cancellation) => SendAsync(Pieces(spec, update), cancellation);
+    public Task SendAsync(RoundOrder spec, PermittedUpdate update, CancellationToken cancellation) =>
+        SendAsync(Pieces(spec, update), cancellation);
 
     /// <summary>
     /// In its turn, to a holder that took the slot in this round: sends the vector behind its first envelope, once the holder has confirmed its keys. The
@@ -58,7 +60,7 @@ internal sealed class KeeperDelivery(ServerSession session, NodeChannels channel
     /// </summary>
     /// <exception cref="RpcException">The receiver could not be reached.</exception>
     /// <exception cref="OperationCanceledException">It was given up, or the slot has another holder.</exception>
-    public async Task SendAsync(RoundOrder spec, PreparedUpdate update, Envelope first, CancellationToken cancellation)
+    public async Task SendAsync(RoundOrder spec, PermittedUpdate update, Envelope first, CancellationToken cancellation)
     {
         using (var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _givenUp.Token))
         {
@@ -91,9 +93,10 @@ internal sealed class KeeperDelivery(ServerSession session, NodeChannels channel
         }
     }
 
-    private IEnumerable<Envelope> Pieces(RoundOrder spec, PreparedUpdate update)
+    private IEnumerable<Envelope> Pieces(RoundOrder spec, PermittedUpdate update)
     {
-        var (words, lanes) = (update.Words, update.Lanes);
+        update.Permit.Require(Payload.Vector, session.Run, spec.Round);
+        var (words, lanes) = (update.Update.Words, update.Update.Lanes);
         int first = Math.Min(lanes.Length, VectorAssembly.FirstLaneBytes);
         for (long at = 0; at < words.LongByteLength;)
         {

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Sealing;
 using DemoFl.Sharing.Replicated;
@@ -8,6 +9,7 @@ using Google.Protobuf;
 namespace DemoFl.Node.Rounds;
 
 /// <summary>Transport of the three-party computation: exchanges sealed messages with the other two leaders through the relay.</summary>
+/// <param name="permit">The permit for the leader's sum, from which every message is computed.</param>
 /// <param name="session">The session to send on.</param>
 /// <param name="channels">The channels that seal messages.</param>
 /// <param name="mail">The inbox.</param>
@@ -16,6 +18,7 @@ namespace DemoFl.Node.Rounds;
 /// <param name="own">This leader's slot.</param>
 /// <param name="cancellation">Cancelled when the round ends.</param>
 internal sealed class LeaderTransport(
+    Permit permit,
     ServerSession session,
     NodeChannels channels,
     LeaderInbox mail,
@@ -58,6 +61,7 @@ internal sealed class LeaderTransport(
             return;
         }
 
+        permit.Require(Payload.Sum, session.Run, round);
         uint number = _sent[slot.Index]++;
         for (int at = 0; at < message.Length; at += PieceBytes)
         {

@@ -78,8 +78,8 @@ internal sealed class LockedSums(VectorStreams streams, AnswerGate gate, Backgro
         var key = OutgoingVector.Empty with { LockKey = round.LockKey };
         return cancellation =>
         {
-            gate.ReleaseSum(round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
-            return streams.SubmitAsync(header, key, cancellation);
+            var permit = Permit.ForSum(gate, round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
+            return streams.SubmitAsync(permit, header, key, cancellation);
         };
     }
 
@@ -88,7 +88,7 @@ internal sealed class LockedSums(VectorStreams streams, AnswerGate gate, Backgro
         using var sum = new StreamedSum(spec, seeds, []);
         var lanes = await HeavyWork.OnThreadOfItsOwn(sum.SumLanes);
         header.Lanes = Field.Of(lanes.Memory);
-        gate.ReleaseSum(spec, new Attempt((int)header.Key.Attempt), parties, spec.LongByteLength + lanes.ByteLength);
-        await streams.SubmitAsync(header, sum.Vector, cancellation);
+        var permit = Permit.ForSum(gate, spec, new Attempt((int)header.Key.Attempt), parties, spec.LongByteLength + lanes.ByteLength);
+        await streams.SubmitAsync(permit, header, sum.Vector, cancellation);
     }
 }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Consent;
 using DemoFl.Node.Sealing;
 using DemoFl.Sharing;
 
@@ -43,6 +44,9 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
 
     /// <summary>What this party has to say, once it has.</summary>
     public OwnAnswer? Answer { get; set; }
+
+    /// <summary>The gate's verdict on <see cref="Answer"/>, and set before it.</summary>
+    public Permit? Permit { get; set; }
 
     /// <summary>Completes when the answer may leave. A trained update is spent from then on.</summary>
     public TaskCompletionSource Submitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Sharing;
 
 namespace DemoFl.Node.Rounds;
@@ -17,3 +18,6 @@ internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareV
         lanes.Clear();
     }
 }
+
+/// <summary>An update with the permit to send it to one receiver.</summary>
+internal sealed record PermittedUpdate(PreparedUpdate Update, Permit Permit);

@@ -66,7 +66,7 @@ internal sealed class RoundTasks(
     /// <summary>The open round has committed this state.</summary>
     public void Committed(Hash256 content) => training.Observe(session.Run, content);
 
-    public void Prepare(RoundOrder spec)
+    public void Prepare(RoundOrder spec, LeaderSet? leaders)
     {
         // A large model is fetched into the arrays that the previous round gives back.
         var (round, earlier) = (_open!, StreamedSum.Serves(spec) ? Task.WhenAll([_training, .. _closing]) : _training);
@@ -79,7 +79,8 @@ internal sealed class RoundTasks(
             cancellation.ThrowIfCancellationRequested();
             var answer = await training.AnswerAsync(subjects.Of(spec)!, spec, content, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            round.Answer = new OwnAnswer(spec, answer, spares, _gate.Charge(spec, answer));
+            round.Permit = Permit.ForAnswer(_gate, spec, leaders, answer);
+            round.Answer = new OwnAnswer(spec, answer, spares, round.Permit.Book);
             var trained = spec.AsksForTraining ? training.TimeOf(spec.Run) : TimeSpan.Zero;
             return new NodeInput.UpdatePrepared(spec.Round, spec.LocksSums ? channels.StandingNonce : round.Answer.Nonce)
             {
@@ -144,7 +145,7 @@ internal sealed class RoundTasks(
 
         background.Start("sending the vector", round, NoUpdate, async cancellation =>
         {
-            if (await TakeLeaveAsync(round, RecordNote.Coordinator, effect.Release) is not { } update)
+            if (await TakeLeaveAsync(round, RecordNote.Coordinator, effect.Release) is not var (update, permit))
             {
                 return null;
             }
@@ -159,7 +160,7 @@ internal sealed class RoundTasks(
                 words = words with { LockKey = round.LockKey };
             }
 
-            await times.OfAsync("send", spec, () => _streams.SubmitAsync(header, words, cancellation));
+            await times.OfAsync("send", spec, () => _streams.SubmitAsync(permit, header, words, cancellation));
             return new NodeInput.VectorSubmitted(spec.Round);
         });
     }
@@ -171,6 +172,7 @@ internal sealed class RoundTasks(
     public (NodeId Receiver, PeerFrame Frame)? Reseal(NodeEffect.Reseal effect)
     {
         var round = _open!;
+        round.Permit!.Require(Payload.Charged, session.Run, effect.Spec.Round);
         if (channels.OwnSeed(effect.Slot, effect.Spec, effect.Announced, effect.Nonce) is not { } seed)
         {
             Fail(round, "this node shares no key with the leader that was lost");
@@ -186,8 +188,7 @@ internal sealed class RoundTasks(
             return message;
         }
 
-        _handover.Again(round, effect.Slot, NoUpdate, first, (update, receiver) =>
-            _gate.ReleaseVector(round.Spec, counts: false, () => NoteOf(round, update, receiver.Value.ToString())));
+        _handover.Again(round, effect.Slot, NoUpdate, first, receiver => TakeLeaveAsync(round, receiver.Value.ToString()));
         return null;
     }
 
@@ -280,24 +281,31 @@ internal sealed class RoundTasks(
             if (StreamedSum.Serves(spec))
             {
                 using var streamed = new StreamedSum(spec, new SumSeeds(masks, []), kept);
-                return await times.OfAsync("sum", spec, () => SendAsync(streamed.Vector, streamed.SumLanes(), cancellation));
+                return await times.OfAsync("sum", spec, () =>
+                {
+                    var summedLanes = streamed.SumLanes();
+                    return SendAsync(PermitFor(summedLanes), streamed.Vector, summedLanes, cancellation);
+                });
             }
 
             var (sum, lanes) = await times.OfAsync("sum", spec, () => round.Masks.OfAsync(masks, kept));
+            var permit = PermitFor(lanes);
             if (subjects.JointOf(spec) is { } joint)
             {
                 // Nobody but this leader may have its summand.
-                sum = await times.OfAsync("conclude", spec, () => ConcludeAsync(joint, effect, round, sum, cancellation));
+                sum = await times.OfAsync("conclude", spec, () => ConcludeAsync(permit, joint, effect, round, sum, cancellation));
             }
 
-            return await SendAsync(OutgoingVector.Of(sum), lanes, cancellation);
+            return await SendAsync(permit, OutgoingVector.Of(sum), lanes, cancellation);
         });
 
-        async Task<NodeInput?> SendAsync(OutgoingVector sum, RingVector lanes, CancellationToken cancellation)
+        Permit PermitFor(RingVector lanes) =>
+            Permit.ForSum(_gate, spec, effect.Attempt, effect.Parties.Length, spec.LongByteLength + lanes.ByteLength);
+
+        async Task<NodeInput?> SendAsync(Permit permit, OutgoingVector sum, RingVector lanes, CancellationToken cancellation)
         {
-            _gate.ReleaseSum(spec, effect.Attempt, effect.Parties.Length, sum.Length + lanes.ByteLength);
             var key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)effect.Attempt.Number, Kind = VectorKind.Sum };
-            await _streams.SubmitAsync(new VectorHeader { Key = key, Lanes = Field.Of(lanes.Memory) }, sum, cancellation);
+            await _streams.SubmitAsync(permit, new VectorHeader { Key = key, Lanes = Field.Of(lanes.Memory) }, sum, cancellation);
             return null;
         }
     }
@@ -346,7 +354,8 @@ internal sealed class RoundTasks(
     }
 
     /// <summary>What the three leaders find out together, as the first one tells it; the others tell zeros.</summary>
-    private async Task<RingVector> ConcludeAsync(IJointSubject joint, NodeEffect.ReleaseSum effect, OpenRound round, RingVector sum, CancellationToken cancellation)
+    private async Task<RingVector> ConcludeAsync(
+        Permit permit, IJointSubject joint, NodeEffect.ReleaseSum effect, OpenRound round, RingVector sum, CancellationToken cancellation)
     {
         var (spec, leaders, slot) = (effect.Spec, effect.Leaders, effect.Slot);
         if (leaders.Seats.Length != JointLeaders || channels.JointSeeds(spec, leaders, slot, effect.Attempt, effect.Parties) is not var (previous, next))
@@ -354,7 +363,7 @@ internal sealed class RoundTasks(
             throw new InvalidOperationException("This leader shares no keys with the two others.");
         }
 
-        var talk = new LeaderTransport(session, channels, round.LeaderInbox, spec.Round, effect.Attempt, slot, cancellation);
+        var talk = new LeaderTransport(permit, session, channels, round.LeaderInbox, spec.Round, effect.Attempt, slot, cancellation);
         using var leader = new ReplicatedParty(slot.Index, talk, previous.AsSpan(0, JointKeyBytes), next.AsSpan(0, JointKeyBytes));
         CryptographicOperations.ZeroMemory(previous);
         CryptographicOperations.ZeroMemory(next);
@@ -395,20 +404,18 @@ internal sealed class RoundTasks(
     /// The masked update, which may leave now: the round counts, and the vector is written down, before its first byte does. Null where it could not be masked; the
     /// machine knows.
     /// </summary>
-    private async Task<PreparedUpdate?> TakeLeaveAsync(OpenRound round, string to, NodeEffect.ReleaseSum? release = null)
+    private static async Task<PermittedUpdate?> TakeLeaveAsync(OpenRound round, string to, NodeEffect.ReleaseSum? release = null)
     {
         await round.Masking;
-        if (round.Update is { } update)
+        if (round.Update is not { } update)
         {
-            var key = release is null ? null : RecordNote.Sum(round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
-            _gate.ReleaseVector(round.Spec, counts: round.Answer is not { IsBlank: true }, () => NoteOf(round, update, to), key);
+            return null;
         }
 
-        return round.Update;
+        var note = RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length);
+        var key = release is null ? null : RecordNote.Sum(round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
+        return new PermittedUpdate(update, round.Permit!.ForVector(round.Spec, key is null ? [note] : [note, key]));
     }
-
-    private static RecordNote NoteOf(OpenRound round, PreparedUpdate update, string to) =>
-        RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length);
 
     private void Fail(OpenRound round, string reason)
     {

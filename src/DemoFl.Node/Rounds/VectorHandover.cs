@@ -21,7 +21,7 @@ internal sealed class VectorHandover(
     /// <param name="keeper">The slot that keeps the vector.</param>
     /// <param name="failed">What the machine is told when it cannot be made ready.</param>
     /// <param name="takeLeave">Writes it down, and gives it; null where there is none to send.</param>
-    public void Begin(OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, Func<NodeId, Task<PreparedUpdate?>> takeLeave)
+    public void Begin(OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, Func<NodeId, Task<PermittedUpdate?>> takeLeave)
     {
         var delivery = New(round, keeper);
         round.Handed = Run("sending the vector", round, delivery, failed, async cancellation =>
@@ -38,8 +38,10 @@ internal sealed class VectorHandover(
     /// <param name="keeper">The slot that keeps the vector.</param>
     /// <param name="failed">What the machine is told when it cannot be written down.</param>
     /// <param name="seed">Goes ahead of it.</param>
-    /// <param name="record">Writes it down.</param>
-    public void Again(OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, (NodeId Receiver, PeerFrame Frame) seed, Action<PreparedUpdate, NodeId> record)
+    /// <param name="takeLeave">Writes it down, and gives it.</param>
+    public void Again(
+        OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, (NodeId Receiver, PeerFrame Frame) seed,
+        Func<NodeId, Task<PermittedUpdate?>> takeLeave)
     {
         var ready = round.Handed;
         var delivery = New(round, keeper);
@@ -47,8 +49,7 @@ internal sealed class VectorHandover(
         round.Handed = Run("sending the vector again", round, delivery, failed, async cancellation =>
         {
             await ready;
-            var update = round.Update ?? throw new InvalidOperationException("The vector was never masked.");
-            record(update, delivery.Receiver);
+            var update = await takeLeave(delivery.Receiver) ?? throw new InvalidOperationException("The vector was never masked.");
             await times.OfAsync("send", round.Spec, () => delivery.SendAsync(round.Spec, update, first, cancellation));
         });
     }

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Sharing;
@@ -119,8 +120,10 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     }
 
     /// <summary>Sends a vector; after a broken stream asks how far it came and goes on there.</summary>
-    public async Task SubmitAsync(VectorHeader header, OutgoingVector words, CancellationToken cancellation)
+    public async Task SubmitAsync(Permit permit, VectorHeader header, OutgoingVector words, CancellationToken cancellation)
     {
+        var payload = header.Key.Kind is VectorKind.Sum or VectorKind.Locked ? Payload.Sum : Payload.Vector;
+        permit.Require(payload, session.Run, new Round(header.Key.Round));
         long offset = 0;
         for (int attempt = 1; ; attempt++)
         {

@@ -84,15 +84,6 @@ internal sealed record JobData(
     /// <summary>Whether a round would have to wait for the site's scheduler. The node then leaves the run; null if it has none.</summary>
     public Func<bool>? IsQueued { get; init; }
 
-    /// <summary>Called before each answer leaves. Throws a <see cref="NoAnswerException"/> if the owner has withdrawn.</summary>
-    public Action<JobOffer> BeforeAnswer { get; init; } = _ => { };
-
-    /// <summary>Why the job's project rules out a round's parties, or null.</summary>
-    public Func<JobOffer, RoundOrder, string?> ObjectionToParties { get; init; } = (_, _) => null;
-
-    /// <summary>Checks and counts an answer in the job's project, and returns the log of the counts; null outside a project.</summary>
-    public Func<JobOffer, RoundOrder, PartyAnswer, OwnerBook?> ChargeProject { get; init; } = (_, _, _) => null;
-
-    /// <summary>Called before each vector leaves, once its sites are recorded. May throw a <see cref="RecordException"/>.</summary>
-    public Action? BeforeVector { get; init; }
+    /// <summary>The owner's decisions on the job as it is announced now; null if it needs none.</summary>
+    public Func<JobOffer, IJobGrant>? GrantOf { get; init; }
 }

@@ -193,10 +193,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         RequireNotStopped();
         var equipped = _jobs.Equip(node, offer);
         LastRules = equipped.Owner ?? new OwnerRules(new OwnerPolicy());
-
-        // Answers are charged and sent beside the node's loop, which may not have noticed the owner's action yet.
-        Action withhold = () => WithholdIfStopped(offer.Run);
-        return equipped with { BeforeAnswer = withhold + equipped.BeforeAnswer, BeforeVector = withhold + equipped.BeforeVector };
+        return equipped;
     }
 
     /// <summary>The rules for the job that the node saw last, which may be of a reloaded policy; null before the first job.</summary>
@@ -306,14 +303,6 @@ internal sealed class JobAttendance : IAsyncDisposable
         {
             _holds.IsPaused = isPaused;
             Owner.Tell(isPaused ? $"{_name} is paused, and answers nothing until `demofl node resume`." : $"{_name} is resumed.");
-        }
-    }
-
-    private void WithholdIfStopped(RunId run)
-    {
-        if (Controls?.HoldupOf(run) is { } holdup)
-        {
-            throw new NoAnswerException(holdup.Told);
         }
     }
 

@@ -34,10 +34,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         Drop(_jobs.Keys.Where(run => !HasBegun(run)).SkipLast(MaxUnbegun - 1));
         _jobs[offer.Run] = (offer, data);
         node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
-        node = node with { Owner = data.Rules, Policy = data.Floors, BeforeAnswer = () => data.BeforeAnswer(offer) };
-        node = node with { BeforeVector = data.BeforeVector, IsQueued = data.IsQueued };
-        node = node with { ObjectionToParties = order => data.ObjectionToParties(offer, order) };
-        node = node with { ChargeProject = (order, answer) => data.ChargeProject(offer, order, answer) };
+        node = node with { Owner = data.Rules, Policy = data.Floors, Grant = data.GrantOf?.Invoke(offer), IsQueued = data.IsQueued };
         bool isApproved = owner.ApprovesJobs || offer.Declaration.NeedsApproval || offer.Project is not "";
         return isApproved ? Confined(node, offer) : node;
     }

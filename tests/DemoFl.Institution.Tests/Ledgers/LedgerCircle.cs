@@ -1,5 +1,6 @@
 using System.Net;
 using DemoFl.Chaos.Network;
+using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Institution.Ledgers;
 using DemoFl.Learning;
@@ -57,6 +58,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
             Key = _keys[member],
             Terms = change?.Invoke(terms) ?? terms,
             Holder = new Holder(holders.Index().First(h => h.Item.Name == $"m{member}").Index, _keys[member], examples),
+            Gate = AnswerGate.WithoutOwner,
             Blocks = _blocks,
             Folder = FolderOf(member),
             Address = IPAddress.Loopback,

@@ -162,7 +162,8 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
                     _read.TryAdd(reader, table);
                 }
 
-                var own = new OwnAnswer(order, answer, new SpareVectors(), NodeGate.Of(_joined!).Charge(order, answer));
+                var permit = Permit.ForAnswer(NodeGate.Of(_joined!), order, leaders: null, answer);
+                var own = new OwnAnswer(order, answer, new SpareVectors(), permit.Book);
                 if (own.Book is { } head && leader.Exchange(head) is { } seen && own.RefusalAfter(seen) is { } stale)
                 {
                     throw new NoAnswerException(stale);

@@ -1,10 +1,9 @@
 using System.Globalization;
 using System.Text;
 using DemoFl.Consent;
-using DemoFl.Ledger;
 using DemoFl.Storage;
 
-namespace DemoFl.Hosting.Ledgers;
+namespace DemoFl.Ledger;
 
 /// <summary>
 /// Charges a party's gradients at its gate. A decaying schedule is charged once, in advance: its first block costs half of the total
@@ -13,18 +12,17 @@ namespace DemoFl.Hosting.Ledgers;
 /// <param name="gate">The owner's gate.</param>
 /// <param name="terms">The ledger's terms.</param>
 /// <param name="blocks">The target height.</param>
-/// <param name="receipt">The file that records an advance charge and the last block that used it.</param>
-internal sealed class LedgerBudget(AnswerGate gate, LedgerTerms terms, long blocks, string receipt)
+/// <param name="receipt">The file that records an advance charge and the last block that used it; null in a local run.</param>
+internal sealed class LedgerBudget(AnswerGate gate, LedgerTerms terms, long blocks, string? receipt)
 {
     /// <summary>Charges the next gradient, or throws if it must not be computed.</summary>
     /// <param name="remaining">The remaining blocks, including the gradient's.</param>
-    public void Charge(long remaining)
+    public Permit Charge(long remaining)
     {
         long block = blocks - remaining + 1;
         if (terms.Schedule is not { Decays: true } schedule)
         {
-            gate.ChargeBlock(terms.EpsilonAt(block), remaining);
-            return;
+            return Permit.ForBlock(gate, block, terms.EpsilonAt(block), remaining);
         }
 
         string account = $"{terms.Hash} {gate.LogPath}";
@@ -45,8 +43,13 @@ internal sealed class LedgerBudget(AnswerGate gate, LedgerTerms terms, long bloc
             epsilon = 0;
         }
 
-        gate.ChargeBlock(epsilon, blocks: 1);
-        DurableFile.Write(receipt, stream => stream.Write(Encoding.UTF8.GetBytes($"{Math.Max(used, block)} {account}")));
+        var permit = Permit.ForBlock(gate, block, epsilon, blocks: 1);
+        if (receipt is not null)
+        {
+            DurableFile.Write(receipt, stream => stream.Write(Encoding.UTF8.GetBytes($"{Math.Max(used, block)} {account}")));
+        }
+
+        return permit;
     }
 
     /// <summary>The last block that used the advance charge; 0 without a valid receipt for this ledger and disclosure log.</summary>
