@@ -11,7 +11,8 @@ internal static class CompiledCalls
 
     private const byte TwoBytePrefix = 0xFE;
 
-    private static readonly Dictionary<short, OpCode> Codes = typeof(OpCodes).GetFields()
+    private static readonly Dictionary<short, OpCode> Codes = typeof(OpCodes)
+        .GetFields()
         .Select(field => (OpCode)field.GetValue(null)!)
         .ToDictionary(code => code.Value);
 
@@ -51,7 +52,7 @@ internal static class CompiledCalls
         byte[] il = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         var ofType = method.DeclaringType!.GetGenericArguments();
         var ofMethod = method.IsGenericMethod ? method.GetGenericArguments() : null;
-        for (int at = 0; at < il.Length;)
+        for (int at = 0; at < il.Length; )
         {
             var code = Codes[il[at] == TwoBytePrefix ? (short)((il[at] << 8) | il[at + 1]) : il[at]];
             at += code.Size;

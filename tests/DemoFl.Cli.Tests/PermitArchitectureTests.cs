@@ -9,7 +9,8 @@ namespace DemoFl.Cli.Tests;
 public sealed class PermitArchitectureTests
 {
     private static readonly ILookup<string, string> Callers = CompiledCalls.In(
-        ArchitectureTests.Allowed.Select(row => Assembly.Load((string)row[0]))
+        ArchitectureTests
+            .Allowed.Select(row => Assembly.Load((string)row[0]))
             .Union([typeof(Permit).Assembly])
             .SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Namespace != typeof(NodeFrame).Namespace)
@@ -17,32 +18,69 @@ public sealed class PermitArchitectureTests
 
     /// <summary>The calls whose request can hold a vector, or an envelope with a share.</summary>
     private static readonly string[] CallsWithData =
-        ["Coordinator.SubmitVector", "Relay.Link", "Relay.Send", "Institution.Speak", "Institution.Carry"];
+    [
+        "Coordinator.SubmitVector",
+        "Relay.Link",
+        "Relay.Send",
+        "Institution.Speak",
+        "Institution.Carry",
+    ];
 
     private static readonly string[] CallsWithoutData =
     [
         // Control messages, whose kinds are listed below, and downloads.
-        "Coordinator.Attend", "Coordinator.StandBy", "Coordinator.Heartbeat", "Coordinator.FetchModel", "Coordinator.FetchParties",
-        "Coordinator.VectorState", "Coordinator.GetStatus", "Institution.Consider", "Institution.Recall", "Rosters.Publish",
-
+        "Coordinator.Attend",
+        "Coordinator.StandBy",
+        "Coordinator.Heartbeat",
+        "Coordinator.FetchModel",
+        "Coordinator.FetchParties",
+        "Coordinator.VectorState",
+        "Coordinator.GetStatus",
+        "Institution.Consider",
+        "Institution.Recall",
+        "Rosters.Publish",
         // It serves aggregates, and the gradients that have entered a ledger's pool by VectorPool.Own.
         "Institution.Fetch",
-
         // Analysts, operators and a server's strategy have no dataset.
-        "Jobs.List", "Jobs.Show", "Jobs.Stop", "Jobs.Follow", "Jobs.Upload", "Jobs.Download", "Jobs.Retry", "Jobs.Resume", "Jobs.Delete",
-        "Jobs.Drive", "Jobs.Projects", "AccessTokens.Create", "AccessTokens.List", "AccessTokens.Revoke", "Strategy.Step",
-
+        "Jobs.List",
+        "Jobs.Show",
+        "Jobs.Stop",
+        "Jobs.Follow",
+        "Jobs.Upload",
+        "Jobs.Download",
+        "Jobs.Retry",
+        "Jobs.Resume",
+        "Jobs.Delete",
+        "Jobs.Drive",
+        "Jobs.Projects",
+        "AccessTokens.Create",
+        "AccessTokens.List",
+        "AccessTokens.Revoke",
+        "Strategy.Step",
         // A trainer is the owner's own process, and its reply comes to the node.
-        "Trainer.Describe", "Trainer.Train", "Trainer.TrainShared",
+        "Trainer.Describe",
+        "Trainer.Train",
+        "Trainer.TrainShared",
     ];
 
     /// <summary>The methods that make a message with data, or pass on whatever they get. Each of their callers is checked.</summary>
     private static readonly string[] Carriers =
     [
-        "VectorPiece..ctor", "JointPiece..ctor", "SeedContents.ToBytes", "VectorStreams.SendAsync",
-        "ServerSession.ForwardAsync", "ICourier.SendAsync", "RelayCourier.SendAsync", "DirectCourier.SendAsync",
-        "Passage..ctor", "PeerLink.Carry", "DirectCourier.TrySendAsync", "DirectCourier.WriteAsync",
-        "Holder.Contribute", "VectorPool.Own", "ILedgerWays.Offer",
+        "VectorPiece..ctor",
+        "JointPiece..ctor",
+        "SeedContents.ToBytes",
+        "VectorStreams.SendAsync",
+        "ServerSession.ForwardAsync",
+        "ICourier.SendAsync",
+        "RelayCourier.SendAsync",
+        "DirectCourier.SendAsync",
+        "Passage..ctor",
+        "PeerLink.Carry",
+        "DirectCourier.TrySendAsync",
+        "DirectCourier.WriteAsync",
+        "Holder.Contribute",
+        "VectorPool.Own",
+        "ILedgerWays.Offer",
     ];
 
     /// <summary>The callers that need no permit, with the reason.</summary>
@@ -74,9 +112,28 @@ public sealed class PermitArchitectureTests
     {
         string[] toServer =
         [
-            "join", "proof", "recommendation", "offer_made", "keys_established", "vector_delivered", "declined", "holdings_reported",
-            "digests_reported", "digest_signed", "leader_refused", "replacement_agreed", "resealed", "holder_silent", "voted", "report",
-            "model_received", "availability", "ready", "sites_changed", "held_out_seen", "roster_standing",
+            "join",
+            "proof",
+            "recommendation",
+            "offer_made",
+            "keys_established",
+            "vector_delivered",
+            "declined",
+            "holdings_reported",
+            "digests_reported",
+            "digest_signed",
+            "leader_refused",
+            "replacement_agreed",
+            "resealed",
+            "holder_silent",
+            "voted",
+            "report",
+            "model_received",
+            "availability",
+            "ready",
+            "sites_changed",
+            "held_out_seen",
+            "roster_standing",
         ];
         string[] toPeers = ["confirm", "announcement", "acknowledgement", "digest", "affirmation", "affirmation_receipt", "holdings_share"];
         string[] withData = ["vector_piece", "seed", "joint_piece"];
@@ -91,7 +148,8 @@ public sealed class PermitArchitectureTests
         var stubs = CallsWithData.Select(call => call.Replace(".", "Client.", StringComparison.Ordinal));
         string[] routes = [.. stubs, .. stubs.Select(stub => $"{stub}Async"), .. Carriers];
         string[] senders = [.. routes.SelectMany(route => Callers[route]).Except(Carriers).Except(Callers["Permit.Require"])];
-        string message = $"No permit: {string.Join(", ", senders.Except(Exempt.Keys))}. Needlessly exempt: "
+        string message =
+            $"No permit: {string.Join(", ", senders.Except(Exempt.Keys))}. Needlessly exempt: "
             + string.Join(", ", Exempt.Keys.Except(senders));
 
         Assert.True(senders.ToHashSet().SetEquals(Exempt.Keys), message);

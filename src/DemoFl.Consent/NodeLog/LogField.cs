@@ -1,5 +1,3 @@
-using DemoFl.Protocol;
-
 namespace DemoFl.Consent;
 
 /// <summary>The names of the node log's fields, for its writer and its readers.</summary>

@@ -74,7 +74,8 @@ internal sealed class HeartbeatCall(
         AsyncDuplexStreamingCall<BeatAnswered, Beat> call, Action<ServerMessage.Beat> take, CancellationToken cancellation)
     {
         using var broken = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        await using var answers = new KeptStream<BeatAnswered>(keepAlives, call.RequestStream, answer => record?.Count(answer.CalculateSize()), broken.Token);
+        await using var answers = new KeptStream<BeatAnswered>(
+            keepAlives, call.RequestStream, answer => record?.Count(answer.CalculateSize()), broken.Token);
         var answering = AnswerAsync(answers, broken.Token);
         try
         {

@@ -31,7 +31,8 @@ internal sealed class ServerSession : IDisposable
         var record = options.Record;
         Options = options;
         (_control, _courier, HeartbeatCall, _headers, Run, Job, ServerKey, Record) = (control, courier, pulse, headers, run, job, serverKey, record);
-        _words = new KeptStream<NodeFrame>(keepAlives, control.RequestStream, frame => record?.Count(frame.CalculateSize()), CancellationToken.None);
+        _words = new KeptStream<NodeFrame>(
+            keepAlives, control.RequestStream, frame => record?.Count(frame.CalculateSize()), CancellationToken.None);
         Vectors = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Bulk));
         Frames = new PartyListFetchingReader(control.ResponseStream, this, parties);
         if (options.Jobs is { Owner.KeepsModels: true, Offer: { } offer })

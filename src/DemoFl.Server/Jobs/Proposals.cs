@@ -1,7 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Privacy;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;
 using DemoFl.Wire;

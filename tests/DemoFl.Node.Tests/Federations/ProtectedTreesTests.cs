@@ -44,11 +44,7 @@ public sealed class ProtectedTreesTests : FolderTests
         // Parties do not rely on the server to replace such leaders.
         var terms = new SubjectTerms(TreeDeclarations.Sealed, default, 1);
         var order = new SubjectOrder(default, default, terms, Layout.Rotating, [parties[0].Id, outsiders[0].Id], 2, default, default);
-        Assert.Contains(
-            "not a party",
-            NodeGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("not a party", NodeGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

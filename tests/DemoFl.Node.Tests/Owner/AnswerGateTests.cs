@@ -191,8 +191,7 @@ public sealed class AnswerGateTests : FolderTests
     public void Charge_TaskOfAProgramThatClaimsNoLevel_NeedsNoEntry(string subject) =>
         Assert.Null(NodeGate.Of(_options).Charge(OrderOf(subject), new ExactAnswer([1])));
 
-    private static string? AtJoin(NodeOptions options, JobTerms job) =>
-        NodeGate.AtJoin(options, "fl", default, default, job)?.Reason;
+    private static string? AtJoin(NodeOptions options, JobTerms job) => NodeGate.AtJoin(options, "fl", default, default, job)?.Reason;
 
     private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null, ulong round = 1) =>
         new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default)

@@ -5,7 +5,6 @@ using DemoFl.Cli.Commands.Job;
 using DemoFl.Consent;
 using DemoFl.Hosting.Projects;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands.Projects;
 
