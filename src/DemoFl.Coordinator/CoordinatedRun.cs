@@ -90,6 +90,7 @@ internal sealed class CoordinatedRun : IDisposable
     public CoordinatorLoop Loop { get; }
 
     /// <summary>Runs until the run ends.</summary>
+    /// <param name="host">Takes the loop's delegated decisions.</param>
     /// <param name="stop">Requests a graceful stop.</param>
     /// <param name="office">
     /// Cancelled on failover: the new coordinator continues the run, and sessions here close without a final message.
@@ -97,10 +98,6 @@ internal sealed class CoordinatedRun : IDisposable
     /// <exception cref="OutdatedRunException">The run folder is a stale copy.</exception>
     /// <exception cref="IOException">A durable write failed.</exception>
     /// <exception cref="OperationCanceledException">Another coordinator took over.</exception>
-    public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office = default) =>
-        RunAsync(new DefaultLoopHost(), stop, office);
-
-    /// <summary>Runs with a host that takes the loop's delegated decisions.</summary>
     internal async Task<(bool Succeeded, string Reason)> RunAsync(ILoopHost host, CancellationToken stop, CancellationToken office)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(office);

@@ -18,15 +18,3 @@ internal interface ILoopHost
     /// <param name="whileElected">Cancelled once this process no longer coordinates the run.</param>
     Task BeforeEndAsync(bool succeeded, CancellationToken stop, CancellationToken whileElected);
 }
-
-/// <summary>The host of a program that runs the loop through its public methods, and so decides nothing.</summary>
-internal sealed class DefaultLoopHost : ILoopHost
-{
-    public string? StopReason => null;
-
-    public string? ObstacleOf(string site) => null;
-
-    public void OnExposed(NodeId party) { }
-
-    public Task BeforeEndAsync(bool succeeded, CancellationToken stop, CancellationToken whileElected) => Task.CompletedTask;
-}

@@ -67,7 +67,7 @@ internal static class JobAnnouncement
         announced.Width = (uint)input.Width;
         announced.Classes = (uint)(job.Model?.Classes ?? 0);
 
-        var layout = job.ListedTensors;
+        var layout = job.Parameters;
         announced.Tensors.AddRange(layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)));
         announced.StartSha256 = job.Description.StartHash?.ToString() ?? "";
         announced.FrozenFingerprint = layout.Buffers.FrozenFingerprint;

@@ -5,8 +5,6 @@ namespace DemoFl.Relay;
 /// another id (<see cref="Backups.RunBackup.Renew"/>).
 /// </summary>
 internal sealed class OutdatedRunException(string folder, Term term, Round round, RunHead head) : IOException(
-    $"The run in {folder} is stale: it ends at term {term} and round {round}, but a node holds this server's signature for term {head.Term} and round {head.Round}")
-{
-    /// <summary>What the node has.</summary>
-    public RunHead Head => head;
-}
+    $"The run in {folder} is stale: it ends at term {term} and round {round}, "
+        + $"but a node holds this server's signature for term {head.Term} and round {head.Round}"
+);

@@ -4,7 +4,9 @@ namespace DemoFl.Relay;
 /// Bytes of gRPC messages at the server, five bytes of framing each included: what parties send (vectors, relayed envelopes, control),
 /// what leaders send as sums, and what goes out.
 /// </summary>
-internal readonly record struct TrafficCount(long VectorsUp, long SumsUp, long RelayUp, long ControlUp, long ModelsDown, long RelayDown, long ControlDown)
+internal readonly record struct TrafficCount(
+    long VectorsUp, long SumsUp, long RelayUp, long ControlUp, long ModelsDown, long RelayDown, long ControlDown
+)
 {
     /// <summary>Everything received.</summary>
     public long Up => VectorsUp + SumsUp + RelayUp + ControlUp;

@@ -38,7 +38,7 @@ internal sealed class DiagnosticJson : JsonConverter<Diagnostic>
         return fields;
     }
 
-    /// <summary>Null unless it has a code and a text. The code may be one of a later release.</summary>
+    /// <summary>Null unless it has a code and a text. The code need not be declared.</summary>
     public static Diagnostic? Parse(JsonNode? json)
     {
         if (json is not JsonObject fields || StringOf(fields[Code]) is not { } code || StringOf(fields[Text]) is not { } text)

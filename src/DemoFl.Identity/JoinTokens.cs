@@ -79,18 +79,6 @@ internal sealed class JoinTokens
         Write(path, after);
     }
 
-    /// <summary>Whether the token is in the file, still good, and not redeemed yet.</summary>
-    /// <param name="token">From an untrusted source.</param>
-    /// <param name="now">The time at which it must be good.</param>
-    /// <exception cref="IdentityFileException">The file has changed and is malformed now, or is gone.</exception>
-    public bool Admits(string token, DateTimeOffset now)
-    {
-        lock (_gate)
-        {
-            return Find(token) is { } listed && !(now > listed.Until) && !_redeemed.ContainsKey(Convert.ToHexStringLower(listed.Hash));
-        }
-    }
-
     /// <summary>Uses up a token for a node that has proven its id. The node may show it again later, also past its end; nobody else may.</summary>
     /// <param name="token">From an untrusted source.</param>
     /// <param name="nodeId">32 bytes.</param>
@@ -98,7 +86,7 @@ internal sealed class JoinTokens
     /// <returns>Whether the node is admitted. When true, the redemption is in the file of redemptions.</returns>
     /// <exception cref="ArgumentException">The id is not 32 bytes.</exception>
     /// <exception cref="IdentityFileException">
-    /// As for <see cref="Admits"/>; or the redemption cannot be written and has not happened.
+    /// The file has changed and is malformed now, or is gone; or the redemption cannot be written and has not happened.
     /// </exception>
     public bool Redeem(string token, ReadOnlySpan<byte> nodeId, DateTimeOffset now)
     {

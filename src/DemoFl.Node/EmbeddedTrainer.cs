@@ -38,7 +38,7 @@ internal sealed class EmbeddedTrainer(string name, Dataset data, SemaphoreSlim t
         (_party, string? objection) = LocalParty.For(job.Model, job.Input, job.Classes, job.Dimension, examples, job.Table);
         Subjects = _party is null || job.Noise is null
             ? new Dictionary<string, IPartySubject>()
-            : new() { [PrivateTraining.Subject] = _party.Private(spending: null) };
+            : new() { [PrivateTraining.Subject] = _party.Private() };
         return objection;
     }
 

@@ -115,13 +115,6 @@ internal sealed record ServerSettings
     /// <summary>Whether the other servers may still have another membership, so that calls with an unlisted key are expected.</summary>
     internal Func<bool> ArePeersChanging { get; init; } = () => false;
 
-    internal static Storage.OptionNames Names => new()
-    {
-        ["--tls-cert"] = nameof(Certificate), ["--tls-key"] = "its private key", ["--insecure"] = nameof(Insecure),
-        ["--tls-client-ca"] = nameof(ClientAuthority), ["--http-tls"] = nameof(HttpTls), ["--http-port"] = nameof(HttpPort),
-        ["--port"] = nameof(Port), ["--keep-checkpoints"] = nameof(OlderCheckpoints),
-    };
-
     /// <summary>What is wrong with these settings, one line each.</summary>
     public IReadOnlyList<string> Errors()
     {

@@ -68,21 +68,11 @@ internal sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// <param name="count">The party's number of examples.</param>
     /// <param name="limits">The exponent of each tensor's limit.</param>
     /// <param name="random">Secret random bytes.</param>
+    /// <param name="dither">The source of the <see cref="Dither"/>; null for no dither.</param>
     /// <param name="vector">Receives the update.</param>
     /// <param name="lanes">The party's count and metrics, followed by <see cref="LaneCount"/> zeros.</param>
     /// <exception cref="NonFiniteUpdateException">Training diverged.</exception>
     public void Write(
-        ReadOnlySpan<float> before,
-        ReadOnlySpan<float> after,
-        long count,
-        IReadOnlyList<int> limits,
-        IRoundingSource random,
-        RingVector vector,
-        RingVector lanes
-    ) => Write(before, after, count, limits, random, dither: random, vector, lanes);
-
-    /// <summary>Likewise with a separate source for the <see cref="Dither"/>; null for no dither.</summary>
-    internal void Write(
         ReadOnlySpan<float> before,
         ReadOnlySpan<float> after,
         long count,

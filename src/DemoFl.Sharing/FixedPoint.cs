@@ -17,7 +17,8 @@ internal static class FixedPoint
     private const int PieceLength = 1024;
 
     /// <summary>
-    /// q = SR(clip(w * delta, +-c) * (2^(b-1) - 1) / c), clamped to +-(2^(b-1) - 1) after rounding.
+    /// q = SR(clip(w * delta, +-c) * (2^(b-1) - 1) / c), clamped to +-(2^(b-1) - 1) after rounding. The delta is after - before, taken
+    /// in double, so it neither overflows nor loses the low bits that a float difference would.
     /// </summary>
     /// <remarks>
     /// <para>
@@ -29,28 +30,14 @@ internal static class FixedPoint
     /// from 2^52 on x is already an integer and is taken as it is. Beyond the range it is clamped, never wrapped.
     /// </para>
     /// </remarks>
-    /// <param name="delta">The update W_i - W_t, d values.</param>
-    /// <param name="weight">w_i of <see cref="Encoding.Weight"/>, in [0, 1].</param>
-    /// <param name="encoding">The round's encoding.</param>
-    /// <param name="rounding">Source of the rounding bits.</param>
-    /// <param name="target">Receives d words of the encoding's ring; cleared if the update is refused.</param>
-    /// <exception cref="ArgumentException">The weight is out of range or the target has another ring or length.</exception>
-    /// <exception cref="NonFiniteUpdateException">A coordinate is NaN or infinite.</exception>
-    public static EncodeResult Encode(
-        ReadOnlySpan<float> delta, double weight, Encoding encoding, IRoundingSource rounding, RingVector target) =>
-        Encode(default, delta, weight, encoding, rounding, target);
-
-    /// <summary>
-    /// Encodes after - before without a temporary vector; the difference is taken in double, so it neither overflows nor
-    /// loses the low bits that a float difference would.
-    /// </summary>
     /// <param name="before">W_t, d values.</param>
     /// <param name="after">W_i, d values.</param>
     /// <param name="weight">w_i of <see cref="Encoding.Weight"/>, in [0, 1].</param>
     /// <param name="encoding">The round's encoding.</param>
     /// <param name="rounding">Source of the rounding bits.</param>
     /// <param name="target">Receives d words of the encoding's ring; cleared if the update is refused.</param>
-    /// <inheritdoc cref="Encode(ReadOnlySpan{float}, double, Encoding, IRoundingSource, RingVector)" path="/exception"/>
+    /// <exception cref="ArgumentException">The weight is out of range or the target has another ring or length.</exception>
+    /// <exception cref="NonFiniteUpdateException">A coordinate is NaN or infinite.</exception>
     public static EncodeResult EncodeDelta(
         ReadOnlySpan<float> before,
         ReadOnlySpan<float> after,
@@ -61,7 +48,19 @@ internal static class FixedPoint
     {
         if (before.Length != after.Length)
             throw new ArgumentException($"Models of {before.Length} and {after.Length} values must have one length.", nameof(after));
-        return Encode(before, after, weight, encoding, rounding, target);
+        RequireShape(target, encoding, after.Length, nameof(target));
+        if (!(weight is >= 0 and <= 1))
+            throw new ArgumentException("The weight must be in [0, 1].", nameof(weight));
+        if (target.IsOneBlock) return EncodeAt(before, after, weight, encoding, rounding, target, 0);
+
+        long clipped = 0;
+        foreach (var (start, block) in target.BlocksToWrite())
+        {
+            var part = start..(start + block.Length);
+            clipped += EncodeAt(before[part], after[part], weight, encoding, rounding, block, 0, (start, target)).ClippedCount;
+        }
+
+        return new EncodeResult(clipped);
     }
 
     /// <summary>W_{t+1} = W_t + signed(sum q) * ((c / (2^(b-1) - 1)) * (C_max / sum C)), rounded to float at the end.</summary>
@@ -92,30 +91,6 @@ internal static class FixedPoint
             var change = RingWords.ReadSigned(sum.Ring, words, i) * step;
             model[i] = (float)(model[i] + change);
         }
-    }
-
-    private static EncodeResult Encode(
-        ReadOnlySpan<float> before,
-        ReadOnlySpan<float> after,
-        double weight,
-        Encoding encoding,
-        IRoundingSource rounding,
-        RingVector target)
-    {
-        RequireShape(target, encoding, after.Length, nameof(target));
-        if (!(weight is >= 0 and <= 1))
-            throw new ArgumentException("The weight must be in [0, 1].", nameof(weight));
-        if (target.IsOneBlock) return EncodeAt(before, after, weight, encoding, rounding, target, 0);
-
-        long clipped = 0;
-        foreach (var (start, block) in target.BlocksToWrite())
-        {
-            var part = start..(start + block.Length);
-            var from = before.IsEmpty ? before : before[part];
-            clipped += EncodeAt(from, after[part], weight, encoding, rounding, block, 0, (start, target)).ClippedCount;
-        }
-
-        return new EncodeResult(clipped);
     }
 
     /// <summary>Encodes with any weight, into the words from <paramref name="offset"/> on. The target may be a block of a vector.</summary>

@@ -57,10 +57,7 @@ internal static class Mask
     }
 
     /// <summary>By the processor's AES: each block of keystream goes from the registers into the words.</summary>
-    internal static void ApplyInPlace(ReadOnlySpan<byte> key, RingVector vector, bool subtract) =>
-        ApplyInPlace(key, vector.Ring, 0, vector.Bytes, subtract);
-
-    private static void ApplyInPlace(ReadOnlySpan<byte> key, RingWidth ring, ulong counter, Span<byte> words, bool subtract)
+    internal static void ApplyInPlace(ReadOnlySpan<byte> key, RingWidth ring, ulong counter, Span<byte> words, bool subtract)
     {
         Span<Vector128<byte>> schedule = stackalloc Vector128<byte>[AesBlocks.ScheduleLength];
         AesBlocks.ExpandKey(key, schedule);
@@ -79,10 +76,6 @@ internal static class Mask
     }
 
     /// <summary>By any keystream, a piece at a time.</summary>
-    internal static void ApplyByPieces(AesCtr stream, RingVector vector, bool subtract) =>
-        ApplyByPieces(stream, vector.Ring, vector.Bytes, subtract);
-
-    /// <inheritdoc cref="ApplyByPieces(AesCtr, RingVector, bool)"/>
     internal static void ApplyByPieces(AesCtr stream, RingWidth ring, Span<byte> words, bool subtract)
     {
         Span<byte> piece = stackalloc byte[PieceSize];

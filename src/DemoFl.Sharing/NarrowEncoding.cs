@@ -5,7 +5,7 @@ namespace DemoFl.Sharing;
 
 /// <summary>
 /// Quantises vectors to 8- or 16-bit ring elements after a <see cref="Rotation"/>. The ring's range is divided equally among the parties,
-/// so a sum of <see cref="MaxParties"/> vectors cannot overflow. Immutable and thread-safe.
+/// so the sum of their vectors cannot overflow. Immutable and thread-safe.
 /// </summary>
 internal sealed record NarrowEncoding
 {
@@ -28,16 +28,12 @@ internal sealed record NarrowEncoding
         if (!(clip > 0 && double.IsFinite(clip)))
             throw new ArgumentException($"Clip range c = {clip.ToString(CultureInfo.InvariantCulture)} must be above 0.", nameof(clip));
         Ring = ring;
-        MaxParties = maxParties;
         Clip = clip;
         MaxUnits = RangeOf(ring) / maxParties;
     }
 
     /// <summary>The ring width k.</summary>
     public RingWidth Ring { get; }
-
-    /// <summary>The maximum number of parties in a sum.</summary>
-    public int MaxParties { get; }
 
     /// <summary>c: values are clipped to [-c, c].</summary>
     public double Clip { get; }

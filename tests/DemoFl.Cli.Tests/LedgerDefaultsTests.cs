@@ -130,16 +130,6 @@ public sealed class LedgerDefaultsTests : FolderTests
     public async Task Run_Unconverged_IsComparedWithTheLogLossOfScikitLearn(string model) =>
         Assert.Contains("reaches 0.509.", Assert.Single(await WarningsAsync($"rounds=1 model={model}")), StringComparison.Ordinal);
 
-    [Fact]
-    public async Task ToSoftmax_StandardisedColumn_TakesInputsThatTheBoundsScale()
-    {
-        await WarningsAsync("rounds=3");
-        const float Input = (2021 - 2500) / 2500f;
-        float[] softmax = Last.Model.ToSoftmax();
-        double loss = Last.Network.Evaluate(new Dataset(new InputShape(1, 1, 1), 2, [Input], [1])).Loss;
-        Assert.Equal(loss, Math.Log(1 + Math.Exp(-((softmax[1] * Input) + softmax[3]))), 1e-3);
-    }
-
     private async Task<string> SucceedAsync(params string[] arguments)
     {
         var (code, output, error) = await ConsoleRun.InvokeAsync(arguments);

@@ -125,7 +125,7 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
     public async Task Status_OfTheNodesAuthority_WarnsAYearAhead(int days, int warnings)
     {
         using var authority = FederationAuthority.CreateAuthority("ca", TimeSpan.FromDays(days), DateTimeOffset.UtcNow);
-        await using var server = await JobServer.StartAsync(Settings with { Trust = new FederationTrust(authority) }, new JobDesk(), _ =>
+        await using var server = await JobServer.StartAsync(Settings with { Trust = new FederationTrust([authority]) }, new JobDesk(), _ =>
         { });
 
         string[] command = ["status", "--server", $"{server.Address}"];

@@ -33,8 +33,13 @@ public sealed partial class TaskBoundaryTests
     [Fact]
     public void Source_OutsideTasksAndFacades_NeverAsksForAJobsKind() => Assert.Empty(LinesWith(Kind(), ""));
 
+    /// <summary>An announcement and the best model's file list tensors for every task, so each reads the job's parameters once.</summary>
     [Fact]
-    public void Hosts_NeverUseTheTypesOfOneTask() => Assert.Empty(Hosts.SelectMany(host => LinesWith(TaskType(), host)));
+    public void Hosts_UseTheTypesOfOneTask_OnlyToListTensors()
+    {
+        var files = Hosts.SelectMany(host => LinesWith(TaskType(), host)).Select(line => line.Split(':')[0]);
+        Assert.Equal(["BestModel.cs", "JobAnnouncement.cs"], files.Order());
+    }
 
     /// <summary>A node checks each of the protocol's two round requests against the job that it joined.</summary>
     [Fact]

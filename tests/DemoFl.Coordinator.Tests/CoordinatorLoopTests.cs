@@ -31,7 +31,7 @@ public sealed class CoordinatorLoopTests
         );
         handler.Loop = run.Loop;
 
-        var running = run.RunAsync(CancellationToken.None, failover.Token);
+        var running = run.RunAsync(new PassiveHost(), CancellationToken.None, failover.Token);
         await run.Loop.PostAsync(new CoordinatorInput.NodeArrived(Some.Node(0), "alice", new Incarnation(1), CanLead: true));
         var served = await handler.Served.Task.WaitAsync(TimeSpan.FromMinutes(1));
         await failover.CancelAsync();
@@ -62,5 +62,16 @@ public sealed class CoordinatorLoopTests
         public void OutOfRole(Session node, NodeMessage message, string reason) { }
 
         public void Ends(bool succeeded, string reason) { }
+    }
+
+    private sealed class PassiveHost : ILoopHost
+    {
+        public string? StopReason => null;
+
+        public string? ObstacleOf(string site) => null;
+
+        public void OnExposed(NodeId party) { }
+
+        public Task BeforeEndAsync(bool succeeded, CancellationToken stop, CancellationToken whileElected) => Task.CompletedTask;
     }
 }

@@ -15,7 +15,7 @@ public sealed class FederationTrustTests : IDisposable
     [Fact]
     public void Judge_IssuedCertificate_IsTrusted()
     {
-        var trust = new FederationTrust(_authority);
+        var trust = new FederationTrust([_authority]);
         Assert.True(trust.VouchesForKeys);
         foreach (string name in (string[])["alice", "a..b", "hospital-3.berlin_west", "0", new string('z', 63)])
         {
@@ -54,7 +54,7 @@ public sealed class FederationTrustTests : IDisposable
         byte[] certificate = IssueNode(_authority, "alice", _alice);
         Assert.Contains("expired at 2027-03-01", Refusal("alice", _alice, certificate, Samples.Now + Year + TimeSpan.FromSeconds(1)));
         Assert.Contains("not valid before 2026-03-01", Refusal("alice", _alice, certificate, Samples.Now - TimeSpan.FromMinutes(6)));
-        var trust = new FederationTrust(_authority);
+        var trust = new FederationTrust([_authority]);
         Samples.Basis(trust.Judge(Samples.Claim("alice", _alice, certificate), Samples.Now - TimeSpan.FromMinutes(4)));
         Samples.Basis(trust.Judge(Samples.Claim("alice", _alice, certificate), Samples.Now + Year - TimeSpan.FromSeconds(1)));
     }
@@ -65,7 +65,7 @@ public sealed class FederationTrustTests : IDisposable
         // The issuing call would not sign past the authority's end; a careless tool would.
         using X509Certificate2 shortLived = FederationAuthority.CreateAuthority("Short", TimeSpan.FromDays(1), Samples.Now);
         byte[] certificate = Forge(shortLived, request => request, Samples.Now, Samples.Now + Year);
-        var trust = new FederationTrust(shortLived);
+        var trust = new FederationTrust([shortLived]);
         Samples.Basis(trust.Judge(Samples.Claim("alice", _alice, certificate), Samples.Now));
         Samples.Reason(trust.Judge(Samples.Claim("alice", _alice, certificate), Samples.Now + TimeSpan.FromDays(2)));
     }
@@ -158,7 +158,7 @@ public sealed class FederationTrustTests : IDisposable
         using X509Certificate2 node = chain.NodeOf("alice", key);
         byte[] publicKey = key.ExportSubjectPublicKeyInfo();
         (byte[] own, byte[] middle, byte[] root) = (node.RawData, chain.Middle.RawData, chain.Root.RawData);
-        var trust = new FederationTrust(chain.Root);
+        var trust = new FederationTrust([chain.Root]);
         Samples.Basis(trust.Judge(Samples.Claim("alice", publicKey, (byte[])[.. own, .. middle]), Samples.Now));
         Samples.Basis(trust.JudgeClient(node, [chain.Root, node, chain.Middle], Samples.Now));
         Samples.Basis(new FederationTrust([chain.Root, chain.Middle]).Judge(Samples.Claim("alice", publicKey, own), Samples.Now));
@@ -180,7 +180,7 @@ public sealed class FederationTrustTests : IDisposable
     public void FederationTrust_OfANodeCertificate_Throws()
     {
         using X509Certificate2 node = FederationAuthority.IssueNode(_authority, "alice", _alice, Year, Samples.Now);
-        Assert.Throws<ArgumentException>("certificates", () => new FederationTrust(node));
+        Assert.Throws<ArgumentException>("certificates", () => new FederationTrust([node]));
     }
 
     private static byte[] IssueNode(X509Certificate2 authority, string name, byte[] publicKey, DateTimeOffset? now = null)
@@ -200,7 +200,7 @@ public sealed class FederationTrustTests : IDisposable
     }
 
     private string Refusal(string name, byte[] publicKey, byte[] certificate, DateTimeOffset? now = null) =>
-        Samples.Reason(new FederationTrust(_authority).Judge(Samples.Claim(name, publicKey, certificate), now ?? Samples.Now));
+        Samples.Reason(new FederationTrust([_authority]).Judge(Samples.Claim(name, publicKey, certificate), now ?? Samples.Now));
 
     /// <summary>Signs what <see cref="FederationAuthority"/> would not.</summary>
     private byte[] Forge(

@@ -1,10 +1,14 @@
 namespace DemoFl.Identity.Tests;
 
-public sealed class JoinTokensTests
+public sealed class JoinTokensTests : IDisposable
 {
     private static readonly byte[] Alice = [.. Enumerable.Repeat((byte)1, 32)];
     private static readonly DateTimeOffset Now = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly byte[] Bob = [.. Enumerable.Repeat((byte)2, 32)];
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public void Generate_Tokens_AreLongAndDistinct()
@@ -19,28 +23,27 @@ public sealed class JoinTokensTests
         Assert.Equal("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", JoinTokens.HashOf("abc"));
 
     [Fact]
-    public void Admits_ListedTokensOnly()
+    public void Redeem_ListedTokensOnly()
     {
         string first = JoinTokens.Generate();
         string second = JoinTokens.Generate();
-        JoinTokens tokens = JoinTokens.Parse(
+        JoinTokens tokens = Load(
             $"# for the pilot\r\n{JoinTokens.HashOf(first)} # alice\r\n\n{JoinTokens.HashOf(second).ToUpperInvariant()}");
-        Assert.True(tokens.Admits(first, Now));
-        Assert.True(tokens.Admits(second, Now));
+        Assert.True(tokens.Redeem(first, Alice, Now));
+        Assert.True(tokens.Redeem(second, Alice, Now));
         string[] others = [JoinTokens.Generate(), first[..^1], first + " ", JoinTokens.HashOf(first), "", null!, new string('x', 1 << 20)];
-        Assert.All(others, other => Assert.False(tokens.Admits(other, Now)));
-        Assert.False(JoinTokens.Parse("").Admits(first, Now));
+        Assert.All(others, other => Assert.False(tokens.Redeem(other, Alice, Now)));
+        Assert.False(Load("").Redeem(first, Alice, Now));
     }
 
     [Fact]
     public void Redeem_Token_IsForTheFirstNodeOnly()
     {
         string token = JoinTokens.Generate();
-        JoinTokens tokens = JoinTokens.Parse(JoinTokens.HashOf(token));
+        JoinTokens tokens = Load(JoinTokens.HashOf(token));
         Assert.True(tokens.Redeem(token, Alice, Now));
         Assert.True(tokens.Redeem(token, Alice, Now));
         Assert.False(tokens.Redeem(token, Bob, Now));
-        Assert.False(tokens.Admits(token, Now));
         Assert.False(tokens.Redeem(JoinTokens.Generate(), Bob, Now));
         Assert.Throws<ArgumentException>("nodeId", () => tokens.Redeem(token, Alice.AsSpan(1), Now));
     }
@@ -50,7 +53,7 @@ public sealed class JoinTokensTests
     public void Adopt_RedemptionElsewhere_IsForThatNodeOnly()
     {
         string token = JoinTokens.Generate();
-        JoinTokens tokens = JoinTokens.Parse(JoinTokens.HashOf(token));
+        JoinTokens tokens = Load(JoinTokens.HashOf(token));
         Assert.True(tokens.Redeem(token, Alice, Now));
         tokens.Adopt(JoinTokens.HashOf(token), Bob);
         Assert.True(tokens.Redeem(token, Bob, Now));
@@ -61,18 +64,16 @@ public sealed class JoinTokensTests
     [Fact]
     public void Redeem_AfterItsEnd_IsOnlyForWhoUsedItBefore()
     {
-        using var folder = new TemporaryFolder();
         var (used, unused) = (JoinTokens.Generate(), JoinTokens.Generate());
-        JoinTokens.Append(folder["tokens"], used, Now);
-        JoinTokens.Append(folder["tokens"], unused, Now);
-        Assert.Contains($"{JoinTokens.HashOf(used)} 2027-01-01T00:00:00Z\n", File.ReadAllText(folder["tokens"]));
-        JoinTokens tokens = JoinTokens.Load(folder["tokens"]);
+        JoinTokens.Append(_folder["tokens"], used, Now);
+        JoinTokens.Append(_folder["tokens"], unused, Now);
+        Assert.Contains($"{JoinTokens.HashOf(used)} 2027-01-01T00:00:00Z\n", File.ReadAllText(_folder["tokens"]));
+        JoinTokens tokens = JoinTokens.Load(_folder["tokens"]);
         Assert.True(tokens.Redeem(used, Alice, Now));
 
         var later = Now.AddSeconds(1);
-        Assert.True(tokens.Admits(unused, Now));
-        Assert.False(tokens.Admits(unused, later));
         Assert.False(tokens.Redeem(unused, Bob, later));
+        Assert.True(tokens.Redeem(unused, Bob, Now));
         Assert.True(tokens.Redeem(used, Alice, later));
     }
 
@@ -80,7 +81,7 @@ public sealed class JoinTokensTests
     public async Task Redeem_ManyNodesAtOnce_AdmitsExactlyOne()
     {
         string token = JoinTokens.Generate();
-        JoinTokens tokens = JoinTokens.Parse(JoinTokens.HashOf(token));
+        JoinTokens tokens = Load(JoinTokens.HashOf(token));
         bool[] admitted = await Task.WhenAll(Enumerable.Range(1, 16).Select(node => Task.Run(
             () => tokens.Redeem(token, [.. Enumerable.Repeat((byte)node, 32)], Now))));
         Assert.Single(admitted, one => one);
@@ -89,77 +90,73 @@ public sealed class JoinTokensTests
     [Fact]
     public void Redeem_FromAFile_IsRememberedAfterARestartAndLeavesTheOperatorsFileAlone()
     {
-        using var folder = new TemporaryFolder();
         string token = JoinTokens.Generate();
-        File.WriteAllText(folder["tokens"], "# the pilot's tokens");
-        JoinTokens.Append(folder["tokens"], token);
-        string before = File.ReadAllText(folder["tokens"]);
+        File.WriteAllText(_folder["tokens"], "# the pilot's tokens");
+        JoinTokens.Append(_folder["tokens"], token);
+        string before = File.ReadAllText(_folder["tokens"]);
         Assert.Equal($"# the pilot's tokens\n{JoinTokens.HashOf(token)}\n", before);
-        Assert.True(JoinTokens.Load(folder["tokens"]).Redeem(token, Alice, Now));
+        Assert.True(JoinTokens.Load(_folder["tokens"]).Redeem(token, Alice, Now));
 
-        JoinTokens restarted = JoinTokens.Load(folder["tokens"]);
-        Assert.False(restarted.Admits(token, Now));
+        JoinTokens restarted = JoinTokens.Load(_folder["tokens"]);
         Assert.False(restarted.Redeem(token, Bob, Now));
         Assert.True(restarted.Redeem(token, Alice, Now));
-        Assert.Equal(before, File.ReadAllText(folder["tokens"]));
-        Assert.DoesNotContain(token, File.ReadAllText(folder["tokens.redeemed"]));
+        Assert.Equal(before, File.ReadAllText(_folder["tokens"]));
+        Assert.DoesNotContain(token, File.ReadAllText(_folder["tokens.redeemed"]));
     }
 
     [Fact]
-    public void Admits_TokenAppendedLater_IsSeenWithoutARestart()
+    public void Redeem_TokenAppendedLater_IsSeenWithoutARestart()
     {
-        using var folder = new TemporaryFolder();
         string first = JoinTokens.Generate();
         string later = JoinTokens.Generate();
-        JoinTokens.Append(folder["tokens"], first);
-        JoinTokens tokens = JoinTokens.Load(folder["tokens"]);
-        Assert.False(tokens.Admits(later, Now));
-        JoinTokens.Append(folder["tokens"], later);
+        JoinTokens.Append(_folder["tokens"], first);
+        JoinTokens tokens = JoinTokens.Load(_folder["tokens"]);
+        Assert.False(tokens.Redeem(later, Alice, Now));
+        JoinTokens.Append(_folder["tokens"], later);
         // Two writes can fall into one tick of the file system's clock; a person's do not.
-        File.SetLastWriteTimeUtc(folder["tokens"], DateTime.UtcNow.AddMinutes(1));
-        Assert.True(tokens.Admits(later, Now));
-        Assert.True(tokens.Admits(first, Now));
+        File.SetLastWriteTimeUtc(_folder["tokens"], DateTime.UtcNow.AddMinutes(1));
+        Assert.True(tokens.Redeem(later, Alice, Now));
+        Assert.True(tokens.Redeem(first, Alice, Now));
     }
 
     [Fact]
     public void Redeem_FileCannotBeWritten_ThrowsAndTheTokenStaysGood()
     {
-        using var folder = new TemporaryFolder();
         string token = JoinTokens.Generate();
-        JoinTokens.Append(folder["tokens"], token);
-        JoinTokens tokens = JoinTokens.Load(folder["tokens"]);
-        Directory.CreateDirectory(folder["tokens.redeemed"]);
+        JoinTokens.Append(_folder["tokens"], token);
+        JoinTokens tokens = JoinTokens.Load(_folder["tokens"]);
+        Directory.CreateDirectory(_folder["tokens.redeemed"]);
         Assert.Throws<IdentityFileException>(() => tokens.Redeem(token, Alice, Now));
-        Directory.Delete(folder["tokens.redeemed"]);
-        Assert.True(tokens.Admits(token, Now));
+        Directory.Delete(_folder["tokens.redeemed"]);
         Assert.True(tokens.Redeem(token, Bob, Now));
     }
 
     [Fact]
-    public void Parse_WrongLine_IsNumberedAndNeverQuoted()
+    public void Load_WrongLine_IsNumberedAndNeverQuoted()
     {
         string token = JoinTokens.Generate();
         string hash = JoinTokens.HashOf(token);
         foreach (string line in (string[])[token, hash[..63], hash + "0", $"{hash} {hash}", hash.Replace(hash[0], 'g')])
         {
-            string message = Assert.Throws<FormatException>(() => JoinTokens.Parse($"# one\n{line}\n")).Message;
+            string message = Assert.Throws<IdentityFileException>(() => Load($"# one\n{line}\n")).Message;
             Assert.Contains("Line 2:", message);
             Assert.DoesNotContain(line[..20], message);
         }
 
-        string twice = Assert.Throws<FormatException>(() => JoinTokens.Parse($"{hash}\n{hash}")).Message;
+        string twice = Assert.Throws<IdentityFileException>(() => Load($"{hash}\n{hash}")).Message;
         Assert.Contains("Line 2: the token is in the file already", twice);
-        using var folder = new TemporaryFolder();
-        File.WriteAllText(folder["tokens"], token);
-        string fileMessage = Assert.Throws<IdentityFileException>(() => JoinTokens.Load(folder["tokens"])).Message;
-        Assert.Contains(folder["tokens"], fileMessage);
+        File.WriteAllText(_folder["tokens"], token);
+        string fileMessage = Assert.Throws<IdentityFileException>(() => JoinTokens.Load(_folder["tokens"])).Message;
+        Assert.Contains(_folder["tokens"], fileMessage);
         Assert.DoesNotContain(token, fileMessage);
     }
 
     [Fact]
-    public void Parse_MoreTokensThanAllowed_Throws()
+    public void Load_MoreTokensThanAllowed_Throws()
     {
         string many = string.Concat(Enumerable.Range(0, JoinTokens.MaxTokens + 1).Select(index => $"{JoinTokens.HashOf($"{index}")}\n"));
-        Assert.Contains($"Line {JoinTokens.MaxTokens + 1}:", Assert.Throws<FormatException>(() => JoinTokens.Parse(many)).Message);
+        Assert.Contains($"Line {JoinTokens.MaxTokens + 1}:", Assert.Throws<IdentityFileException>(() => Load(many)).Message);
     }
+
+    private JoinTokens Load(string text) => JoinTokens.Load(_folder.Write("tokens", text));
 }

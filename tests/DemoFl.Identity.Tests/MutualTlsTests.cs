@@ -27,17 +27,17 @@ public sealed class MutualTlsTests : IDisposable
 
     [Fact]
     public async Task Handshake_CertificatesOfOneFederation_Succeeds() =>
-        await ShakeHands(new FederationTrust(_authority), new ServerTrust([_authority]));
+        await ShakeHands(new FederationTrust([_authority]), new ServerTrust([_authority]));
 
     [Fact]
     public async Task Handshake_ServerOfAnotherFederation_IsRefusedByTheClient() =>
         await Assert.ThrowsAsync<AuthenticationException>(
-            () => ShakeHands(trustOfServer: new FederationTrust(_authority), trustOfClient: new ServerTrust([_otherAuthority])));
+            () => ShakeHands(trustOfServer: new FederationTrust([_authority]), trustOfClient: new ServerTrust([_otherAuthority])));
 
     [Fact]
     public async Task Handshake_NodeOfAnotherFederation_IsRefusedByTheServer() =>
         await Assert.ThrowsAsync<AuthenticationException>(
-            () => ShakeHands(trustOfServer: new FederationTrust(_otherAuthority), trustOfClient: new ServerTrust([_authority])));
+            () => ShakeHands(trustOfServer: new FederationTrust([_otherAuthority]), trustOfClient: new ServerTrust([_authority])));
 
     public void Dispose()
     {

@@ -133,7 +133,7 @@ public sealed class SignedRosterTests : FolderTests
     {
         var now = DateTimeOffset.UtcNow;
         using var authority = FederationAuthority.CreateAuthority("x", TimeSpan.FromDays(9), now);
-        var trust = new RosterTrust(new RosterStore(Sign(First, "hub", "alice"))) { Authority = new FederationTrust(authority) };
+        var trust = new RosterTrust(new RosterStore(Sign(First, "hub", "alice"))) { Authority = new FederationTrust([authority]) };
 
         Assert.Equal(["alice"], Trusted(trust, _ => default));
         Assert.Equal(

@@ -30,7 +30,7 @@ internal sealed class Servers : RunningServer, IJobDesk
     public static async Task<Servers> StartAsync(bool tls, string job)
     {
         var servers = new Servers(new TemporaryFolder());
-        await servers.StartServerAsync(s => s with { Certificate = tls ? TestTls.Certificate : null, AdminToken = new AdminToken(Token) });
+        await servers.StartServerAsync(s => s with { Chain = tls ? new(TestTls.Certificate) : null, AdminToken = new AdminToken(Token) });
         servers._jobs = await JobServer.StartAsync(servers.Used with { Folder = servers._place["jobs"] }, servers, _ => { });
         using var channel = GrpcChannel.ForAddress(
             servers._jobs.Address,

@@ -54,7 +54,9 @@ public sealed class JobFactoryTests
     [InlineData("momentum", ServerMethod.Momentum, 1, 0.9, 0, 0)]
     [InlineData("adam", ServerMethod.Adam, 0.01, 0.9, 0.99, 0.001)]
     [InlineData("yogi:0.5,0.25,1", ServerMethod.Yogi, 0.01, 0.5, 0.25, 1)]
-    internal void Make_ServerOptimizer_HasItsUsualRateAndWhatIsGiven(string text, ServerMethod method, double rate, double beta1, double beta2, double tau) =>
+    internal void Make_ServerOptimizer_HasItsUsualRateAndWhatIsGiven(
+        string text, ServerMethod method, double rate, double beta1, double beta2, double tau
+    ) =>
         Assert.Equal(
             new ServerStep(method, rate, beta1, beta2, tau), JobFactory.Make(JobFile.Read(null, [Data, $"server-optimizer={text}"])).Rules.Training.Server);
 

@@ -34,12 +34,12 @@ public sealed class LearningTests
     }
 
     [Fact]
-    public async Task ToSoftmax_TwoClasses_AnswersTheSame()
+    public async Task ToTensors_TwoClasses_AnswersTheSame()
     {
         using var made = new SyntheticLedger();
-        var model = (await made.WriteAsync(20)).State.Model;
+        var model = (await made.WriteAsync(20)).State.Network;
         var examples = SyntheticLedger.ExamplesOf(7, 200);
-        float[] softmax = model.ToSoftmax();
+        float[] softmax = model.ToTensors();
         int wrong = 0;
         for (int i = 0; i < examples.Count; i++)
         {

@@ -29,7 +29,7 @@ public sealed class LedgerFolderTests : IDisposable
         var seen = Ledger.Verify().ToArray();
         Assert.Equal(7, seen.Length);
         Assert.Equal(written.Select(w => w.State.Last), seen.Skip(1).Select(s => s.State.Last));
-        Assert.Equal(written[^1].State.Model.ToSoftmax(), seen[^1].State.Model.ToSoftmax());
+        Assert.Equal(written[^1].State.Network.ToTensors(), seen[^1].State.Network.ToTensors());
     }
 
     [Theory]

@@ -48,7 +48,7 @@ public sealed class LedgerReviewTests
         var terms = ledger.Terms with { Columns = Columns, Clip = 1000, LearningRate = 1, RateSchedule = LearningRateSchedule.Adaptive };
         var holders = parties.Select((rows, i) => new Holder(i, ledger.KeyOf(i), rows));
         var seen = new SyntheticLedger.Seen();
-        await LocalLedger.RunAsync(LedgerStart.Of(terms), [.. holders], blocks, seen, CancellationToken.None);
+        await LocalLedger.RunAsync(stop: null, LedgerStart.Of(terms), [.. holders], blocks, seen, CancellationToken.None);
         var chain = seen.Blocks.Select(added => (added.State, (Block?)added.Block));
         return new LedgerReview(chain.Prepend((LedgerState.Begin(terms), null)), seen.State);
     }

@@ -14,7 +14,7 @@ public sealed class LocalLedgerTests
         Assert.Equal([0, 1, 2, 3, 4, 0], seen.Blocks.Take(6).Select(b => b.Block.Head.Writer));
         Assert.All(seen.Blocks, b => Assert.Equal(5, b.Block.Contributions.Length));
         Assert.Empty(seen.Refused);
-        Assert.InRange(seen.State.Model.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.08);
+        Assert.InRange(seen.State.Network.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.08);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class LocalLedgerTests
         var holders = made.Holders.SetItem(5, new SlowHolder(5, made.KeyOf(5)));
         var seen = new SyntheticLedger.Seen();
 
-        await LocalLedger.RunAsync(start, holders, blocks: 6, seen, CancellationToken.None);
+        await LocalLedger.RunAsync(stop: null, start, holders, blocks: 6, seen, CancellationToken.None);
 
         Assert.Equal([0, 1, 2, 3, 4, 5], seen.Blocks.Select(b => b.Block.Head.Writer));
     }
@@ -57,7 +57,7 @@ public sealed class LocalLedgerTests
         var seen = await made.WriteAsync(60);
         double leftOut = seen.Blocks.Average(b => b.State.LeftOut.Count(h => h is "holder-1" or "holder-2" or "holder-3"));
         Assert.InRange(leftOut, 2.5, 3);
-        Assert.InRange(seen.State.Model.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.1);
+        Assert.InRange(seen.State.Network.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.1);
     }
 
     [Fact]
@@ -83,7 +83,9 @@ public sealed class LocalLedgerTests
         var holders = made.Holders.Take(5).Select(Holder (honest) => new LateMiner(honest.Place, made.KeyOf(honest.Place), forged));
         var seen = new SyntheticLedger.Seen { OnRefused = forged.Set };
 
-        var last = await LocalLedger.RunAsync(LedgerStart.Of(made.Terms), [.. holders, .. made.Holders.Skip(5)], 2, seen, default);
+        var last = await LocalLedger.RunAsync(
+            stop: null, LedgerStart.Of(made.Terms), [.. holders, .. made.Holders.Skip(5)], 2, seen, default
+        );
 
         Assert.Equal(2, last.Height);
         Assert.NotEmpty(seen.Refused);

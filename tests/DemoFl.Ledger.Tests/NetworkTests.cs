@@ -49,7 +49,7 @@ public sealed class NetworkTests : IDisposable
             replayed = replayed.Judge(block.Head, block.Contributions).Next!;
         }
 
-        Assert.InRange(state.Model.ErrorOn(Xor(9)), 0, 0.1);
+        Assert.InRange(state.Network.ErrorOn(Xor(9)), 0, 0.1);
         Assert.Equal(state.Network.ToTensors(), replayed.Network.ToTensors());
     }
 

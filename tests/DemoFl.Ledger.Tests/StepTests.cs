@@ -27,7 +27,7 @@ public sealed class StepTests
         }
 
         // The exported model has a row for each of the two classes.
-        float[] softmax = state.Model.ToSoftmax();
+        float[] softmax = state.Network.ToTensors();
         double[] found = [softmax[3] - softmax[0], softmax[4] - softmax[1], softmax[5] - softmax[2], softmax[7] - softmax[6]];
         Assert.All(weights.Zip(found), pair => Assert.Equal(pair.First, pair.Second, 1e-5));
     }
@@ -38,7 +38,7 @@ public sealed class StepTests
         using var made = new SyntheticLedger(examples: 400);
         var terms = TermsOf(made, "epsilon-squared") with { Schedule = Decaying with { Total = 5 } };
         var last = Enumerable.Range(0, 60).Aggregate(LedgerState.Begin(terms), (state, _) => Next(state, made).State);
-        Assert.InRange(last.Model.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.1);
+        Assert.InRange(last.Network.ErrorOn(SyntheticLedger.ExamplesOf(99, 1_000)), 0, 0.1);
     }
 
     [Theory]

@@ -99,7 +99,7 @@ internal sealed class SyntheticLedger : IDisposable
     public async Task<Seen> WriteAsync(int blocks)
     {
         var seen = new Seen();
-        await LocalLedger.RunAsync(LedgerStart.Of(Terms), Holders, blocks, seen, CancellationToken.None);
+        await LocalLedger.RunAsync(stop: null, LedgerStart.Of(Terms), Holders, blocks, seen, CancellationToken.None);
         return seen;
     }
 

@@ -16,12 +16,12 @@ public sealed class JointErrorTests(MarketKey made) : IClassFixture<MarketKey>
         double expected = tables
             .SelectMany(t => t.Rows.Zip(t.Labels))
             .Average(pair => Math.Pow(pair.First.Zip(Weights, (x, w) => x * w).Sum() - pair.Second, 2));
-        var model = new RegressionBuyer(_key, Order).Start(Weights);
+        var model = FirstModel.Of(_key, Weights);
         int dropped = RegressionValidator.Dropped(Order, model.Steps);
         BigInteger squares = BigInteger.Zero;
         foreach (var (rows, labels) in tables)
         {
-            var masked = new RegressionValidator(_key.Public, Order, rows, labels).Ask(model);
+            var masked = new RegressionValidator(_key.Public, Order, new PreparedRows(rows, labels, 0)).Ask(model);
             var opened = _key.Open(masked.Values).Numbers;
             squares +=
                 JointError.Squares(opened, dropped)
@@ -53,8 +53,8 @@ public sealed class JointErrorTests(MarketKey made) : IClassFixture<MarketKey>
     public void Ask_Twice_ShowsTheBuyerNothingOfAnError()
     {
         var (rows, labels) = Table(1, 12);
-        var validator = new RegressionValidator(_key.Public, Order, rows, labels);
-        var model = new RegressionBuyer(_key, Order).Start(Weights);
+        var validator = new RegressionValidator(_key.Public, Order, new PreparedRows(rows, labels, 0));
+        var model = FirstModel.Of(_key, Weights);
         BigInteger first = _key.Open(validator.Ask(model).Values[0]),
             second = _key.Open(validator.Ask(model).Values[0]);
 
@@ -62,24 +62,6 @@ public sealed class JointErrorTests(MarketKey made) : IClassFixture<MarketKey>
         Assert.True(
             BigInteger.Abs(first - second).GetBitLength()
                 > RegressionOrder.BitsAfter(0) + RegressionOrder.RowBits + RegressionOrder.MaskBits
-        );
-    }
-
-    [Fact]
-    public void Validator_WithFewRowsOrLargeOnes_IsRefused()
-    {
-        var (rows, labels) = Table(1, 12);
-        Assert.Throws<ArgumentException>(() => new RegressionValidator(_key.Public, Order, rows[..5], labels[..5]));
-        Assert.Throws<ArgumentException>(() =>
-            new RegressionValidator(
-                _key.Public,
-                Order,
-                [
-                    [1, 200, 0],
-                    .. rows[1..],
-                ],
-                labels
-            )
         );
     }
 

@@ -98,9 +98,7 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         await RefusedAsync("There is nothing to give back.", () => _market.GiveBackAsync(_buyer, model, default));
     }
 
-    /// <summary>
-    /// Any call sequence conserves money and keeps the contract solvent. <c>scripts/bench --only market</c> runs 10,000 sequences.
-    /// </summary>
+    /// <summary>Any call sequence conserves money and keeps the contract solvent.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -57,7 +57,7 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
     {
         var (rows, labels) = Table(0);
         var owner = new RegressionOwner(_key.Public, Order, rows, labels, share: 1);
-        var start = new RegressionBuyer(_key, Order).Start([0, 0, 0, 0]);
+        var start = FirstModel.Of(_key, [0, 0, 0, 0]);
 
         // A ciphertext mod n depends only on its randomness, not on the plaintext's random bits.
         Assert.Empty(Randomness().Intersect(Randomness()));
@@ -70,28 +70,28 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
     {
         var (rows, labels) = Table(0);
         var owner = new RegressionOwner(_key.Public, Order, rows, labels, share: 1);
-        var start = new RegressionBuyer(_key, Order).Start([0, 0, 0, 0]);
+        var start = FirstModel.Of(_key, [0, 0, 0, 0]);
         Assert.Throws<ArgumentException>(() => owner.Answer(start with { Steps = Order.Steps }));
         Assert.Throws<ArgumentException>(() => owner.Answer(start with { Weights = [.. start.Weights.Skip(1)] }));
         Assert.Throws<ArgumentException>(() => owner.Answer(start with { Weights = [0, 1, 2, 3] }));
     }
 
     [Fact]
-    public void Start_MoreStepsThanTheKeyHolds_NamesHowManyFit()
+    public void Check_MoreStepsThanTheKeyHolds_NamesHowManyFit()
     {
-        var refusal = Assert.Throws<ArgumentException>(() => new RegressionBuyer(_key, Order with { Steps = 70 }).Start([0, 0, 0, 0]));
+        var refusal = Assert.Throws<ArgumentException>(() => (Order with { Steps = 70 }).Check(_key.Public, 0));
         string most = refusal.Message.Split("Order ")[1].Split(' ')[0];
         int steps = int.Parse(most, System.Globalization.CultureInfo.InvariantCulture);
         Assert.InRange(steps, 60, 69);
-        Assert.Equal(4, new RegressionBuyer(_key, Order with { Steps = steps }).Start([0, 0, 0, 0]).Weights.Count);
-        Assert.Throws<ArgumentException>(() => new RegressionBuyer(_key, Order with { Steps = steps + 1 }).Start([0, 0, 0, 0]));
+        (Order with { Steps = steps }).Check(_key.Public, 0);
+        Assert.Throws<ArgumentException>(() => (Order with { Steps = steps + 1 }).Check(_key.Public, 0));
     }
 
     [Fact]
-    public void Start_DivergentLearningRate_IsRefused() =>
+    public void Check_DivergentLearningRate_IsRefused() =>
         Assert.Contains(
             "up to 0.4",
-            Assert.Throws<ArgumentException>(() => new RegressionBuyer(_key, Order with { StepLength = 0.41 }).Start([0, 0, 0, 0])).Message,
+            Assert.Throws<ArgumentException>(() => (Order with { StepLength = 0.41 }).Check(_key.Public, 0)).Message,
             StringComparison.Ordinal
         );
 
@@ -123,9 +123,8 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
 
     private double[] Train((double[][] Rows, double[] Labels)[] tables, RegressionOrder order, out SealedModel model)
     {
-        var buyer = new RegressionBuyer(_key, order);
         RegressionOwner[] owners = [.. tables.Select(t => new RegressionOwner(_key.Public, order, t.Rows, t.Labels, 1.0 / Owners))];
-        model = buyer.Start([0.1, -0.2, 0.3, 0]);
+        model = FirstModel.Of(_key, [0.1, -0.2, 0.3, 0]);
         var before = model;
         for (int i = 0; i < order.Steps; i++)
         {
@@ -135,7 +134,7 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
             before = last;
         }
 
-        return buyer.Open(model);
+        return model.Open(_key);
     }
 
     private static double[] Plain((double[][] Rows, double[] Labels)[] tables, RegressionOrder order)

@@ -72,7 +72,7 @@ public sealed class CatalogueTests : FolderTests
         string path = Folder.Write("rows.csv", "age,ward,seen,cost\n41,a,2026-01-01,1\n,,,1\n58,a,2026-01-02,1\n63,b,2026-01-04,1\n");
         var rows = columns.Read(path).Rows;
         double[] weights = [.. columns.Names.Select((_, i) => Math.Cos(i))],
-            expected = [.. rows.Select(r => columns.Predict(weights, r))];
+            expected = [.. rows.Select(r => columns.Target.Centre + (columns.Target.Spread * weights.Zip(r, (w, x) => w * x).Sum()))];
         var bought = new BoughtModel(columns, weights, [.. weights.Select((_, i) => rows.Average(row => row[i]))]);
         File.WriteAllBytes(Folder["model"], bought.ToSafetensors());
 

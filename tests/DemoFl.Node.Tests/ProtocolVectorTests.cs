@@ -13,7 +13,8 @@ namespace DemoFl.Node.Tests;
 public sealed class ProtocolVectorTests
 {
     private const string Signer =
-        "3059301306072a8648ce3d020106082a8648ce3d030107034200049a02b1b84f855e89da9bb2799fff95e5f55427af72847980e0ecdee7e0bf159de5a91efeb5ea860aa7b24ac59bc8c5509eae76dda2d1c6efea83728ab2d39f6a";
+        "3059301306072a8648ce3d020106082a8648ce3d030107034200049a02b1b84f855e89da9bb2799fff95e5f55427af7284"
+        + "7980e0ecdee7e0bf159de5a91efeb5ea860aa7b24ac59bc8c5509eae76dda2d1c6efea83728ab2d39f6a";
 
     private const string Signed =
         "0939e2288609fbd4c1b1b607e20525188e896ac50c6903bab9244694b45078662ee3386886130519710c17093aa8887f5d4f1b1f27906be5fb3e7ad305631bb5";
@@ -193,7 +194,7 @@ public sealed class ProtocolVectorTests
     private static object Sealed()
     {
         byte[] secret = [.. Hash256.Of([30]).ToArray(), .. Hash256.Of([31]).ToArray()];
-        var transcript = KeyAnswer.Transcript(Offer, Answer);
+        var transcript = KeyAnswer.Transcript(Offer.Statement(), Answer.Statement());
         using var party = new PairChannel(secret, transcript.ToArray(), ChannelRole.Party, firstRound: 7);
         using var holder = new PairChannel(secret, transcript.ToArray(), ChannelRole.Holder, firstRound: 7);
         byte[] place = new SealContext(
@@ -245,7 +246,7 @@ public sealed class ProtocolVectorTests
         float[] delta = [0.25f, -0.125f, 3, -3, 1e-9f, 0];
         var encoding = new Sharing.Encoding(RingWidth.Bits32, 3, 0.5, 1000);
         var words = new RingVector(RingWidth.Bits32, delta.Length);
-        var encoded = FixedPoint.Encode(delta, encoding.Weight(500), encoding, new Half(), words);
+        var encoded = FixedPoint.EncodeDelta(new float[delta.Length], delta, encoding.Weight(500), encoding, new Half(), words);
         return new
         {
             delta,

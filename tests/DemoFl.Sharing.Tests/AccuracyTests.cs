@@ -83,7 +83,9 @@ public sealed class AccuracyTests
         var rounding = new SeededRounding(seed);
         for (var party = 0; party < counts.Length; party++)
         {
-            var result = FixedPoint.Encode(deltas[party], encoding.Weight(counts[party]), encoding, rounding, update);
+            var result = FixedPoint.EncodeDelta(
+                new float[deltas[party].Length], deltas[party], encoding.Weight(counts[party]), encoding, rounding, update
+            );
             Assert.Equal(0, result.ClippedCount);
             sum.Add(update);
         }

@@ -102,7 +102,9 @@ public sealed class BlockQuantiserTests
             delta[bad] = float.NaN;
             delta[^1] = float.PositiveInfinity;
             var refusal = Assert.Throws<NonFiniteUpdateException>(
-                () => FixedPoint.Encode(delta, 1, encoding, new SeededRounding(bad), new RingVector(ring, delta.Length)));
+                () => FixedPoint.EncodeDelta(
+                    new float[delta.Length], delta, 1, encoding, new SeededRounding(bad), new RingVector(ring, delta.Length)
+                ));
             Assert.Equal(bad, refusal.Index);
         }
     }

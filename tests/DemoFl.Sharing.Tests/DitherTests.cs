@@ -32,7 +32,7 @@ public sealed class DitherTests
             var lanes = new RingVector(RingWidth.Bits64, encoding.LaneCount);
             if (dithers)
             {
-                encoding.Write(before, after, count, [Limit], bytes, vector, lanes);
+                encoding.Write(before, after, count, [Limit], bytes, dither: bytes, vector, lanes);
             }
             else
             {
@@ -65,7 +65,7 @@ public sealed class DitherTests
         var vector = new RingVector(ring, 200);
         var lanes = new RingVector(RingWidth.Bits64, encoding.LaneCount);
 
-        encoding.Write(before, after, 1, [-18, -18], new Seeded(), vector, lanes);
+        encoding.Write(before, after, 1, [-18, -18], new Seeded(), dither: new Seeded(), vector, lanes);
 
         Assert.All(Enumerable.Range(0, 200), i => Assert.Equal(i >= 100 && i % 2 == 1, vector.SignedAt(i) != 0));
     }

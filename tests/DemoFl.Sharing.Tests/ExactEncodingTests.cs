@@ -84,7 +84,7 @@ public sealed class ExactEncodingTests
         var lanes = LanesOf(encoding);
         using var random = new SecureRounding();
 
-        encoding.Write(model, after, 1, [22], random, vector, lanes);
+        encoding.Write(model, after, 1, [22], random, dither: random, vector, lanes);
         encoding.Apply(vector, lanes, [22], 1, model);
 
         Assert.All(model[1..], variance => Assert.InRange(variance, 0, 0.006));
@@ -144,7 +144,7 @@ public sealed class ExactEncodingTests
         {
             var vector = new RingVector(ring, Length);
             var lanes = LanesOf(encoding);
-            encoding.Write(Zero, delta, count, limits, random, vector, lanes);
+            encoding.Write(Zero, delta, count, limits, random, dither: random, vector, lanes);
             sum.Add(vector);
             total.Add(lanes);
         }

@@ -20,7 +20,7 @@ public sealed class FixedPointTests
         var target = new RingVector(RingWidth.Bits32, delta.Length);
 
         var refusal = Assert.Throws<NonFiniteUpdateException>(
-            () => FixedPoint.Encode(delta, weight, Default, new SeededRounding(1), target));
+            () => FixedPoint.EncodeDelta(new float[delta.Length], delta, weight, Default, new SeededRounding(1), target));
         Assert.Equal(2100, refusal.Index);
         Assert.DoesNotContain("NaN", refusal.Message, StringComparison.Ordinal);
         Assert.All(target.Bytes.ToArray(), b => Assert.Equal(0, b));
@@ -31,15 +31,15 @@ public sealed class FixedPointTests
     [InlineData(1.001)]
     [InlineData(double.NaN)]
     public void Encode_WeightOutOfRange_Throws(double weight) => Assert.Throws<ArgumentException>(
-        () => FixedPoint.Encode(new float[2], weight, Default, new SeededRounding(1), new RingVector(RingWidth.Bits32, 2)));
+        () => FixedPoint.EncodeDelta([0, 0], new float[2], weight, Default, new SeededRounding(1), new RingVector(RingWidth.Bits32, 2)));
 
     [Fact]
     public void Encode_TargetOfOtherShape_Throws()
     {
         Assert.Throws<ArgumentException>(
-            () => FixedPoint.Encode(new float[2], 1, Default, new SeededRounding(1), new RingVector(RingWidth.Bits32, 3)));
+            () => FixedPoint.EncodeDelta([0, 0], new float[2], 1, Default, new SeededRounding(1), new RingVector(RingWidth.Bits32, 3)));
         Assert.Throws<ArgumentException>(
-            () => FixedPoint.Encode(new float[2], 1, Default, new SeededRounding(1), new RingVector(RingWidth.Bits64, 2)));
+            () => FixedPoint.EncodeDelta([0, 0], new float[2], 1, Default, new SeededRounding(1), new RingVector(RingWidth.Bits64, 2)));
     }
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class FixedPointTests
             var random = new byte[4 * delta.Length];
             Array.Fill(random, bits);
             var target = new RingVector(ring, delta.Length);
-            var result = FixedPoint.Encode(delta, 1, encoding, new RecordedRounding(random), target);
+            var result = FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, encoding, new RecordedRounding(random), target);
 
             // 0.7f is a little below 0.7, so it is neither clipped nor counted.
             Assert.Equal(4, result.ClippedCount);
@@ -73,7 +73,9 @@ public sealed class FixedPointTests
         // b = 64: 2^63 - 1 is no double, c scales to 2^63, one more than a long holds.
         var encoding = new Encoding(RingWidth.Bits64, 1, 1, 1);
         var target = new RingVector(RingWidth.Bits64, 4);
-        FixedPoint.Encode([1, -1, MathF.BitDecrement(1), -MathF.BitDecrement(1)], 1, encoding, new SeededRounding(2), target);
+        FixedPoint.EncodeDelta(
+            [0, 0, 0, 0], [1, -1, MathF.BitDecrement(1), -MathF.BitDecrement(1)], 1, encoding, new SeededRounding(2), target
+        );
         Assert.Equal(long.MaxValue, target.SignedAt(0));
         Assert.Equal(-long.MaxValue, target.SignedAt(1));
         Assert.Equal(long.MaxValue - (1L << 39) + 1, target.SignedAt(2));
@@ -98,7 +100,7 @@ public sealed class FixedPointTests
                 var random = new byte[4 * delta.Length];
                 Array.Fill(random, bits);
                 var target = new RingVector(ring, delta.Length);
-                FixedPoint.Encode(delta, 1, encoding, new RecordedRounding(random), target);
+                FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, encoding, new RecordedRounding(random), target);
                 Assert.All(
                     Enumerable.Range(0, 9).Select(target.SignedAt),
                     word => Assert.InRange(word, -encoding.MaxUnits, encoding.MaxUnits));
@@ -119,7 +121,7 @@ public sealed class FixedPointTests
 
         var expected = new RingVector(RingWidth.Bits32, delta.Length);
         var actual = new RingVector(RingWidth.Bits32, delta.Length);
-        var one = FixedPoint.Encode(delta, 0.7, Default, new SeededRounding(9), expected);
+        var one = FixedPoint.EncodeDelta(new float[delta.Length], delta, 0.7, Default, new SeededRounding(9), expected);
         var two = FixedPoint.EncodeDelta(before, after, 0.7, Default, new SeededRounding(9), actual);
         Assert.Equal(expected.Bytes.ToArray(), actual.Bytes.ToArray());
         Assert.Equal(one, two);

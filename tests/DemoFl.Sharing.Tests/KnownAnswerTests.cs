@@ -37,8 +37,8 @@ public sealed class KnownAnswerTests
             var delta = Floats(known, "delta");
             var rounding = new RecordedRounding(Bytes(known, "rounding"));
             var target = new RingVector(encoding.Ring, delta.Length);
-            var result = FixedPoint.Encode(
-                delta, encoding.Weight(known.GetProperty("sampleCount").GetInt64()), encoding, rounding, target);
+            var result = FixedPoint.EncodeDelta(
+                new float[delta.Length], delta, encoding.Weight(known.GetProperty("sampleCount").GetInt64()), encoding, rounding, target);
 
             Assert.Equal(Words(known), Signed(target));
             Assert.Equal(known.GetProperty("clipped").GetInt64(), result.ClippedCount);

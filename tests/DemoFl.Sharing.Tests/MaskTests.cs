@@ -45,9 +45,9 @@ public sealed class MaskTests
                 var (inPlace, byPieces) = (new RingVector(ring, length), new RingVector(ring, length));
                 random.NextBytes(inPlace.Bytes);
                 inPlace.Bytes.CopyTo(byPieces.Bytes);
-                Mask.ApplyInPlace(key, inPlace, subtract);
+                Mask.ApplyInPlace(key, ring, counter: 0, inPlace.Bytes, subtract);
                 using var stream = new PlatformAesCtr(key, 0);
-                Mask.ApplyByPieces(stream, byPieces, subtract);
+                Mask.ApplyByPieces(stream, ring, byPieces.Bytes, subtract);
                 Assert.Equal(byPieces.Bytes.ToArray(), inPlace.Bytes.ToArray());
             }
         }

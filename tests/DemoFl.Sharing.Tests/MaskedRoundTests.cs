@@ -52,7 +52,9 @@ public sealed class MaskedRoundTests
                 for (var party = 0; party < parties; party++)
                 {
                     var update = new RingVector(ring, 2);
-                    FixedPoint.Encode([sign * 0.5f, sign * 7f], encoding.Weight(10), encoding, new SeededRounding(party), update);
+                    FixedPoint.EncodeDelta(
+                        [0, 0], [sign * 0.5f, sign * 7f], encoding.Weight(10), encoding, new SeededRounding(party), update
+                    );
                     sum.Add(update);
                 }
 

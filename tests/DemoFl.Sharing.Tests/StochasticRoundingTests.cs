@@ -16,7 +16,7 @@ public sealed class StochasticRoundingTests
         for (var seed = 0; seed < 50; seed++)
         {
             var target = new RingVector(RingWidth.Bits16, delta.Length);
-            FixedPoint.Encode(delta, 1, encoding, new SeededRounding(seed), target);
+            FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, encoding, new SeededRounding(seed), target);
             Assert.Equal([0, 0, 1, -1, 2, 510, -511], Enumerable.Range(0, delta.Length).Select(target.SignedAt));
         }
     }
@@ -37,7 +37,7 @@ public sealed class StochasticRoundingTests
             BitConverter.TryWriteBytes(random.AsSpan(4 * i), bits);
         var target = new RingVector(RingWidth.Bits16, 9);
         float[] delta = [.. Enumerable.Repeat((float)(fractionIn2To32 / (1L << 32)), 9)];
-        FixedPoint.Encode(delta, 1, encoding, new RecordedRounding(random), target);
+        FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, encoding, new RecordedRounding(random), target);
         Assert.All(Enumerable.Range(0, 9).Select(target.SignedAt), word => Assert.Equal(expected, word));
     }
 
@@ -64,7 +64,7 @@ public sealed class StochasticRoundingTests
         var delta = new float[Draws];
         Array.Fill(delta, (float)units);
         var target = new RingVector(RingWidth.Bits16, Draws);
-        FixedPoint.Encode(delta, 1, encoding, new SeededRounding(6), target);
+        FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, encoding, new SeededRounding(6), target);
 
         var words = Enumerable.Range(0, Draws).Select(i => (double)target.SignedAt(i)).ToArray();
         double exact = delta[0];
@@ -77,7 +77,7 @@ public sealed class StochasticRoundingTests
     private static byte[] Encoded(float[] delta, int seed)
     {
         var target = new RingVector(RingWidth.Bits32, delta.Length);
-        FixedPoint.Encode(delta, 1, Default, new SeededRounding(seed), target);
+        FixedPoint.EncodeDelta(new float[delta.Length], delta, 1, Default, new SeededRounding(seed), target);
         return target.Bytes.ToArray();
     }
 

@@ -5,7 +5,8 @@ namespace DemoFl.Sharing.Tests;
 /// <summary>DESIGN P4: the coordinator with any c of N_l leaders, c below N_l, learns the honest inputs' sum and no more.</summary>
 public sealed class ViewTests
 {
-    public static IEnumerable<object[]> Rings => new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
+    public static IEnumerable<object[]> Rings =>
+        new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     public static IEnumerable<object[]> RingsOfUpdates => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 

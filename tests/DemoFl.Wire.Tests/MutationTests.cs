@@ -11,7 +11,9 @@ public class MutationTests
     [Fact]
     public void ServerFrames_AnyMutant_IsUnderstoodOrRefused() => Mutate(
         [.. Samples.FromServer.Select(m => ServerFrames.ToWire(m, Samples.Run, Samples.Sign).ToByteArray())],
-        bytes => ServerFrames.ToWire(ServerFrames.FromWire(V1.ServerFrame.Parser.ParseFrom(bytes), Samples.Run, (_, _, _) => true), Samples.Run, Samples.Sign));
+        bytes => ServerFrames.ToWire(
+            ServerFrames.FromWire(V1.ServerFrame.Parser.ParseFrom(bytes), Samples.Run, [], (_, _, _) => true), Samples.Run, Samples.Sign
+        ));
 
     [Fact]
     public void NodeFrames_AnyMutant_IsUnderstoodOrRefused() => Mutate(

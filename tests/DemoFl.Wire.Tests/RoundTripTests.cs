@@ -9,7 +9,7 @@ public class RoundTripTests
     public void ServerFrames_EveryMessage_ComesBackAsItWas() => Assert.All(Samples.FromServer, message =>
     {
         var frame = V1.ServerFrame.Parser.ParseFrom(ServerFrames.ToWire(message, Samples.Run, Samples.Sign).ToByteArray());
-        Assert.Equal(Shape.Of(message), Shape.Of(ServerFrames.FromWire(frame, Samples.Run, Samples.Verify)));
+        Assert.Equal(Shape.Of(message), Shape.Of(ServerFrames.FromWire(frame, Samples.Run, [], Samples.Verify)));
     });
 
     [Fact]
@@ -138,6 +138,8 @@ public class RoundTripTests
         }
 
         var aborted = ServerFrames.ToWire(new ServerMessage.RoundAborted(new Round(1), reason), Samples.Run, Samples.Sign);
-        Assert.Equal(WireLimits.MaxText, ((ServerMessage.RoundAborted)ServerFrames.FromWire(aborted, Samples.Run, Samples.Verify)).Reason.Length);
+        Assert.Equal(
+            WireLimits.MaxText, ((ServerMessage.RoundAborted)ServerFrames.FromWire(aborted, Samples.Run, [], Samples.Verify)).Reason.Length
+        );
     }
 }

@@ -40,7 +40,11 @@ internal static class Samples
     public static readonly Credentials Credentials = new("hospital-α", new byte[] { 1, 2, 3 }, new byte[] { 4, 5 });
 
     public static readonly SignedOffer Offer = new(
-        new KeyOffer(Run, new Term(7), new Slot(1), Node(2), new Incarnation(3), new Round(43), new byte[] { 4, 9, 9 }) { EncapsulationKey = new byte[] { 5, 5 } }, Credentials, new byte[] { 6 });
+        new KeyOffer(
+            Run, new Term(7), new Slot(1), Node(2), new Incarnation(3), new Round(43), new byte[] { 4, 9, 9 }
+        ) { EncapsulationKey = new byte[] { 5, 5 } },
+        Credentials,
+        new byte[] { 6 });
 
     public static readonly SignedAnswer Answer = new(
         new KeyAnswer(Hash("offer"), Node(3), new Incarnation(4), new byte[] { 4, 8, 8 }) { Ciphertext = new byte[] { 3, 1 } }, Credentials, new byte[] { 7 });

@@ -132,14 +132,20 @@ public class ServerFrameBoundsTests
     [MemberData(nameof(Frames))]
     [MemberData(nameof(Specs))]
     internal void FromWire_FieldOutOfBounds_IsRefusedByName(string field, V1.ServerFrame frame) => Assert.Contains(
-        field, Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, (_, _, _) => true)).Message, StringComparison.Ordinal);
+        field,
+        Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, [], (_, _, _) => true)).Message,
+        StringComparison.Ordinal);
 
     [Fact]
     public void FromWire_FrameOfTheJoin_HasNoPlaceHere()
     {
         foreach (var frame in (V1.ServerFrame[])[new() { Challenge = new V1.JoinChallenge() }, new() { Accepted = new V1.JoinAccepted() }, new()])
         {
-            Assert.Contains("not expected", Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, (_, _, _) => true)).Message, StringComparison.Ordinal);
+            Assert.Contains(
+                "not expected",
+                Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, [], (_, _, _) => true)).Message,
+                StringComparison.Ordinal
+            );
         }
     }
 

@@ -15,7 +15,9 @@ public class SignatureTests
 
     [Theory]
     [MemberData(nameof(Signed))]
-    internal void FromWire_AnotherSignature_IsRefusedByName(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
+    internal void FromWire_AnotherSignature_IsRefusedByName(
+        string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain
+    )
     {
         foreach (byte[] signature in (byte[][])[[], [1, 2, 3], Samples.Sign(domain, [])])
         {
@@ -27,12 +29,14 @@ public class SignatureTests
 
     [Theory]
     [MemberData(nameof(Signed))]
-    internal void FromWire_SignatureAskedFor_IsOverTheKindsOwnDomain(string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain)
+    internal void FromWire_SignatureAskedFor_IsOverTheKindsOwnDomain(
+        string name, Func<V1.ServerFrame> make, Action<V1.ServerFrame, ByteString> sign, string domain
+    )
     {
         var frame = make();
         sign(frame, ByteString.CopyFrom(1));
         string? asked = null;
-        ServerFrames.FromWire(frame, Samples.Run, (d, _, _) => (asked = d) is not null);
+        ServerFrames.FromWire(frame, Samples.Run, [], (d, _, _) => (asked = d) is not null);
         Assert.True(asked == domain, $"the {name} is verified under {asked}");
     }
 
@@ -68,8 +72,8 @@ public class SignatureTests
 
     [Fact]
     public void FromWire_UploadedSetOfAnotherRun_IsRefused() => Assert.Throws<WireFormatException>(
-        () => ServerFrames.FromWire(Samples.Frame<ServerMessage.HoldingsAsked>(), new RunId(9), Samples.Verify));
+        () => ServerFrames.FromWire(Samples.Frame<ServerMessage.HoldingsAsked>(), new RunId(9), [], Samples.Verify));
 
     private static string Refusal(V1.ServerFrame frame) =>
-        Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, Samples.Verify)).Message;
+        Assert.Throws<WireFormatException>(() => ServerFrames.FromWire(frame, Samples.Run, [], Samples.Verify)).Message;
 }

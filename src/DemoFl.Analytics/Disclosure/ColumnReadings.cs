@@ -48,14 +48,7 @@ internal sealed class ColumnReadings
         return (lines, [.. doubtful.Select(asked => asked.Reading.Column)]);
     }
 
-    /// <summary>Records that the owner accepts how the schema reads these fields.</summary>
-    public static void Accept(OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
-    {
-        using var rows = source.Open(schema, fields);
-        ReadingPins.Accept(source.Book, fields.Select(rows.ReadingOf).OfType<ColumnReading>());
-    }
-
-    /// <summary>Accepts those readings for as long as a request stays approved.</summary>
+    /// <summary>Accepts how the schema reads these fields, for as long as a request stays approved.</summary>
     public static void AcceptWith(OwnerRequest request, OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
     {
         using var rows = source.Open(schema, fields);

@@ -50,7 +50,7 @@ internal sealed record StudyPlan(
     [JsonIgnore]
     public IEnumerable<string> Tasks => Questions.Select(question => question.Declaration.Task).Distinct();
 
-    /// <summary>Parses a plan; null unless it is valid, and this release understands every part of it.</summary>
+    /// <summary>Parses a plan; null unless it is valid, and has no unknown part.</summary>
     public static StudyPlan? Find(string text)
     {
         try

@@ -121,7 +121,7 @@ internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least =
 
         int[] binned = [.. plan.Numbers.Where(field => plan.Parts.Has(AnswerPart.WithheldBins, field))];
         var histograms = Array.ConvertAll(binned, HistogramOf);
-        foreach (var (field, _) in binned.Zip(log.Book.Admit(histograms, records: true)).Where(admitted => !admitted.Second))
+        foreach (var (field, _) in binned.Zip(log.Book.Admit(histograms)).Where(admitted => !admitted.Second))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldBins, field]));
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.Numbers, field]));

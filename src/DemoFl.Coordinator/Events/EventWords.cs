@@ -13,13 +13,6 @@ internal static class EventWords
     public static string Of(CoordinatorEvent happened, Func<string, string>? name = null) =>
         RunLine.Of(happened) is { } line ? Of(line, name) : "";
 
-    /// <summary>Formats an event from its JSON form.</summary>
-    public static string Of(string kind, JsonObject line, Func<string, string>? name = null)
-    {
-        var record = RunLine.Read(kind, line);
-        return Of(record, name);
-    }
-
     /// <summary>Whether a queued job's log tells this wait again in a <see cref="RunLine.Waiting"/>, with names in place of ids.</summary>
     internal static bool IsRetoldByQueue(RunLine line) => line is RunLine.WaitingForParties or RunLine.WaitingForRecovery;
 

@@ -12,8 +12,6 @@ internal sealed class Reorganisations
     /// <summary>In the order in which they began.</summary>
     public IReadOnlyList<ReorganisationRow> Rows => _rows;
 
-    public void On(string kind, JsonObject line) => On(RunLine.Read(kind, line));
-
     internal void On(RunLine line)
     {
         switch (line)

@@ -104,12 +104,15 @@ internal sealed record ReportedRound
         Round = report.Round.Value, Parties = report.Parties, Intersection = report.Intersection, Leaders = report.Leaders,
         Seconds = Math.Round(report.Seconds, 4), Loss = Finite(report.Loss), Accuracy = Finite(report.Accuracy), BytesUp = report.Traffic.Up,
         BytesDown = report.Traffic.Down, PartyBytesUp = report.Traffic.PartiesUp, TrainingLoss = Finite(report.TrainingLoss),
-        TrainingAccuracy = Finite(report.TrainingAccuracy), ClippedShare = Finite(report.ClippedShare), Stage = EventJson.StageOf(report.Stage),
+        TrainingAccuracy = Finite(report.TrainingAccuracy), ClippedShare = Finite(report.ClippedShare), Stage = StageOf(report.Stage),
         IsAsReceived = report.IsAsReceived,
         IsValidation = report.IsValidation, Metrics = MetricText.Measured(report.Metrics), IsExact = report.IsExact,
         Clipping = report.Clipping is { } clipping ? ClippingRow.Of(clipping) : null, Repeats = report.Repeats, Progress = report.Progress,
         Subject = report.Subject, Plot = report.Plot is { } plot ? new PlotRow(plot.Title, [.. plot.Bars.Select(b => new BarRow(b.Label, b.Value))]) : null,
     };
+
+    /// <summary>The JSON name of a round's stage; null for training.</summary>
+    public static string? StageOf(TrainingStage stage) => stage == TrainingStage.Training ? null : stage.ToString().ToLowerInvariant();
 
     /// <summary>What a round before training has to show, in the place of a model's figures.</summary>
     public static string Measured(string stage) => $"the columns' {stage} are known";
@@ -118,7 +121,9 @@ internal sealed record ReportedRound
 }
 
 /// <summary>Bars that a round has to show.</summary>
-internal sealed record PlotRow([property: JsonPropertyName("title")] string Title, [property: JsonPropertyName("bars")] IReadOnlyList<BarRow> Bars);
+internal sealed record PlotRow(
+    [property: JsonPropertyName("title")] string Title, [property: JsonPropertyName("bars")] IReadOnlyList<BarRow> Bars
+);
 
 /// <summary>One bar.</summary>
 internal sealed record BarRow([property: JsonPropertyName("label")] string Label, [property: JsonPropertyName("value")] double Value);

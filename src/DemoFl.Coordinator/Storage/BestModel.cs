@@ -15,7 +15,11 @@ internal sealed class BestModel
     private bool _isMinimised;
 
     /// <summary>None yet.</summary>
-    public BestModel(string folder, RunId run) => (_path, _run) = (System.IO.Path.Combine(folder, RunFiles.Best), run);
+    public BestModel(string folder, RunId run)
+    {
+        _path = System.IO.Path.Combine(folder, RunFiles.Best);
+        _run = run;
+    }
 
     /// <summary>The file, or null before the first judged commit.</summary>
     public string? Path => Round is null ? null : _path;
@@ -85,8 +89,9 @@ internal sealed class BestModel
             metadata["validation"] = "true";
         }
 
-        CheckpointFile.Write(_path, job.ListedTensors, () => model.Parameters, metadata);
-        (Round, _judged) = (round, judged);
+        CheckpointFile.Write(_path, job.Parameters, () => model.Parameters, metadata);
+        Round = round;
+        _judged = judged;
     }
 
     private void Read()
@@ -106,10 +111,11 @@ internal sealed class BestModel
         }
 
         _isMinimised = metadata.ContainsKey("minimised");
-        (Round, _judged) = (new Round(round), new Judgement(loss, StoredTraining.AccuracyOf(accuracy))
+        Round = new Round(round);
+        _judged = new Judgement(loss, StoredTraining.AccuracyOf(accuracy))
         {
             Score = TryRead(metadata, "score", out double score) ? score : null, IsValidation = metadata.ContainsKey("validation"),
-        });
+        };
     }
 
     private IReadOnlyDictionary<string, string> ReadMetadata()

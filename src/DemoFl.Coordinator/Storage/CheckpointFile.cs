@@ -93,7 +93,7 @@ internal static class CheckpointFile
         {
             throw new InvalidDataException(
                 $"{path} has schema version {schema}; this program reads {SchemaVersion} and {ModelSchemaVersion}, "
-                    + "another release may read it."
+                    + "another version of DemoFl may read it."
             );
         }
 

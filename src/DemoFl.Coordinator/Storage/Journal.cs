@@ -118,7 +118,10 @@ internal sealed class Journal : IDisposable
         var created = records[0].RunCreated;
         return created.SchemaVersion == SchemaVersion
             ? created
-            : throw new InvalidDataException($"{path} has schema version {created.SchemaVersion}; this program reads {SchemaVersion}, another release may read it.");
+            : throw new InvalidDataException(
+                $"{path} has schema version {created.SchemaVersion}; this program reads {SchemaVersion}, "
+                    + "another version of DemoFl may read it."
+            );
     }
 
     /// <summary>Appends and fsyncs. An exception means that nothing may be sent that depends on the record: the process must stop.</summary>

@@ -142,11 +142,8 @@ internal sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) :
         }
     }
 
-    /// <summary>How much of a vector is here already.</summary>
-    public int Progress(NodeId sender, V1.VectorKey key) => checked((int)LongProgress(sender, key));
-
-    /// <summary><see cref="Progress"/> of a vector that may exceed 2 GiB.</summary>
-    public long LongProgress(NodeId sender, V1.VectorKey key)
+    /// <summary>How many bytes of a vector are here already.</summary>
+    public long Progress(NodeId sender, V1.VectorKey key)
     {
         lock (_gate)
         {

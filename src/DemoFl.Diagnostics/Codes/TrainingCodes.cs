@@ -86,7 +86,8 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode PartyLeftOut = new(
         "party-left-out",
         Analyst,
-        "A site is not among the job's fixed parties, because it joined after the roll call, or missed that of a job that can do without it.",
+        "A site is not among the job's fixed parties, because it joined after the roll call, or missed that of a job that can do "
+            + "without it.",
         "To include it, name it in `sites` and start a new job. A custom trainer needs `on-party-lost: continue`."
     );
 

@@ -64,7 +64,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             lines.Warn(LedgerWarnings.OfNoise(job, terms, data.Train.Count / terms.DataHolders));
             var unfinished = new UnfinishedLedger(job.Rounds);
             unfinished.Write(options.Folder);
-            var running = LocalLedger.RunUntilAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation);
+            var running = LocalLedger.RunAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation);
             await unfinished.RecordFailureAsync(options.Folder, running);
             var state = await running;
             string exported = recorder.Export(state);

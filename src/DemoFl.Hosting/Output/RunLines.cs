@@ -51,5 +51,5 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
         };
 
     private static string Judged(RoundReport report) =>
-        EventJson.StageOf(report.Stage) is { } stage ? ReportedRound.Measured(stage) : MetricText.OfRound(report);
+        ReportedRound.StageOf(report.Stage) is { } stage ? ReportedRound.Measured(stage) : MetricText.OfRound(report);
 }

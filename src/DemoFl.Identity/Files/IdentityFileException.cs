@@ -10,8 +10,5 @@ internal sealed class IdentityFileException : IOException
     /// <param name="complaint">What is wrong and what to do, continuing "The file 'path' ...".</param>
     /// <param name="cause">The underlying error, if any.</param>
     internal IdentityFileException(string path, string complaint, Exception? cause = null)
-        : base($"The file '{path}' {complaint}", cause) => FilePath = path;
-
-    /// <summary>The file, as the caller named it.</summary>
-    public string FilePath { get; }
+        : base($"The file '{path}' {complaint}", cause) { }
 }

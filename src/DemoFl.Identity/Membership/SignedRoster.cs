@@ -217,7 +217,7 @@ internal sealed class SignedRoster
             return $"The roster lacks removals that version {Version} has, so it was signed from an older copy. " + remedy;
         }
 
-        // Every release revokes the keys that it removes.
+        // Signing revokes the keys that a version removes.
         var unlisted = Content.Members.Entries.Where(entry => next.Content.Members.Find(entry.PublicKey.Span) is null);
         return unlisted.FirstOrDefault(entry => !next.Revokes(entry.PublicKey.Span)) is { } forgotten
             ? $"The roster neither lists nor revokes '{forgotten.Name}', so it was signed from an older copy. {remedy}"

@@ -131,7 +131,6 @@ internal sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
         bool beginsWithMajority = false
     )
     {
-        ArgumentNullException.ThrowIfNull(place);
         Directory.CreateDirectory(place.Folder);
         var journal = new AgreedJournal(place, subject, take, beginsWithMajority, LoggerFactory.Create(logging));
         try

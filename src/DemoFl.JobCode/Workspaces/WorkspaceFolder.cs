@@ -57,7 +57,7 @@ internal sealed record WorkspaceFolder(string State, string Project, string Node
         var record = JsonLines.ReadWhole(RecordPath, WorkspaceJson.Default.WorkspaceRecord);
         return record is null or { Version: WorkspaceRecord.Current }
             ? record
-            : throw new InvalidDataException($"{RecordPath} is of a later release. Upgrade the node, or empty the workspace.");
+            : throw new InvalidDataException($"{RecordPath} has a later format version. Upgrade the node, or empty the workspace.");
     }
 
     /// <summary>Begins an empty workspace. Files without a record have an unknown origin, and are deleted.</summary>

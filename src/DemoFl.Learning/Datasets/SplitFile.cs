@@ -26,7 +26,7 @@ internal sealed record SplitFile(string Book, string Terms)
     }
 
     /// <summary>Reads the split; null if there is none, or if it is another user's.</summary>
-    /// <exception cref="InvalidDataException">The file is damaged, or of a later release.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged, or has a later format version.</exception>
     public StoredSplit? Read()
     {
         StoredSplit? split;
@@ -45,7 +45,7 @@ internal sealed record SplitFile(string Book, string Terms)
 
         if (split is { Version: > StoredSplit.CurrentVersion })
         {
-            throw new InvalidDataException($"{FilePath} is a held-out split of a later release. Upgrade DemoFl.");
+            throw new InvalidDataException($"{FilePath} is a held-out split of a later format version. Upgrade DemoFl.");
         }
 
         if (split is not { Version: StoredSplit.CurrentVersion } || !split.IsWhole())

@@ -6,8 +6,12 @@ namespace DemoFl.Learning;
 /// <param name="classes">The number of classes.</param>
 internal sealed class ClassMetrics(float[] probabilities, int[] labels, int classes)
 {
+    /// <summary>The most classes for which the probabilities of every row are kept.</summary>
+    public const int MaxClasses = 256;
+
     /// <summary>scikit-learn's floor under a probability, 2^-52. It caps one row's log loss at 36.</summary>
     private const double LeastProbability = 1.0 / (1L << 52);
+    private const int CalibrationBins = 10;
 
     public int Classes => classes;
 
@@ -30,7 +34,7 @@ internal sealed class ClassMetrics(float[] probabilities, int[] labels, int clas
     {
         get
         {
-            double[] gaps = new double[ClassTally.CalibrationBins];
+            double[] gaps = new double[CalibrationBins];
             foreach (int row in Rows)
             {
                 double confidence = ProbabilityOf(row, Predicted[row]);

@@ -33,41 +33,6 @@ internal static class Evaluator
         }
     }
 
-    /// <summary>
-    /// All that is measured, as a tally that may be added to other owners': a <see cref="ClassTally"/>, or in regression a <see cref="NumberTally"/>. Of an empty data
-    /// set it is zeros.
-    /// </summary>
-    /// <param name="model">The model.</param>
-    /// <param name="parameters">Its parameters.</param>
-    /// <param name="data">The examples.</param>
-    /// <param name="ct">Checked between blocks of examples.</param>
-    /// <param name="threads">Up to <see cref="MaxThreads"/>.</param>
-    /// <param name="unit">In regression, what targets are counted in; the same for all whose tallies are to be added, so nothing that one owner's data tell.</param>
-    /// <exception cref="ArgumentException">The data set or the parameters do not suit the model, there are too many classes, or the unit is too small.</exception>
-    public static MeasureTally Tally(
-        Model model, ReadOnlySpan<float> parameters, Dataset data, CancellationToken ct, int threads = 1, double unit = 1)
-    {
-        model.RequireTargets(data);
-
-        // Measures are the same wherever the targets' zero is, and exact where it is near them.
-        var scale = model.TargetScaleIn(parameters);
-        var tally = MeasureTally.FromIntegers(model.Classes, new long[MeasureTally.LengthFor(model.Classes)], scale == new TargetScale(0, 1) ? unit : scale.Scale);
-        Run(model, parameters, data, threads, Count, ct);
-        return tally;
-
-        void Count(int example, ReadOnlySpan<float> outputs)
-        {
-            Span<float> number = stackalloc float[1];
-            if (data.IsRegression)
-            {
-                model.Loss.Predict(outputs, number);
-                number[0] *= scale.Scale;
-            }
-
-            lock (tally) tally.Take(data.IsRegression ? number : outputs, data.TargetOf(example) - scale.Center);
-        }
-    }
-
     /// <summary>The predicted class of every example, in order.</summary>
     /// <exception cref="ArgumentException">The data set or the parameters do not suit the model, or it predicts a number.</exception>
     public static int[] Predict(Model model, ReadOnlySpan<float> parameters, Dataset data, CancellationToken ct, int threads = 1)

@@ -7,7 +7,6 @@ namespace DemoFl.Ledger;
 internal sealed class LedgerState
 {
     private readonly long[] _parameters;
-    private LinearModel? _model;
     private DenseNetwork? _network;
 
     private LedgerState(LedgerTerms terms, BlockMessage.Found title, long[] parameters)
@@ -31,9 +30,6 @@ internal sealed class LedgerState
 
     /// <summary>Names of the parties whose vectors the aggregation rule excluded in the last block.</summary>
     public ImmutableArray<string> LeftOut { get; private init; } = [];
-
-    /// <summary>The current model.</summary>
-    public LinearModel Model => _model ??= new LinearModel(this);
 
     /// <summary>Total epsilon per example over all blocks, by basic composition; null without noise, which gives no guarantee.</summary>
     public double? Spent => Terms.SpentAfter(Height);

@@ -8,22 +8,14 @@ internal static class LocalLedger
         Beat = TimeSpan.FromSeconds(5);
 
     /// <summary>Adds blocks up to the target height and returns the final state.</summary>
+    /// <param name="stop">Ends the run early when it is met; null for never.</param>
     /// <param name="start">The existing chain.</param>
     /// <param name="holders">The parties, in the order of the terms.</param>
     /// <param name="blocks">Target height.</param>
     /// <param name="observer">Receives the first honest party's events; may be null.</param>
     /// <param name="cancellation">Stops the run early.</param>
     /// <exception cref="LedgerBrokenException">More parties are Byzantine than the ledger tolerates.</exception>
-    public static Task<LedgerState> RunAsync(
-        LedgerStart start,
-        IReadOnlyList<Holder> holders,
-        long blocks,
-        ILedgerObserver? observer,
-        CancellationToken cancellation
-    ) => RunUntilAsync(stop: null, start, holders, blocks, observer, cancellation);
-
-    /// <summary>Like <see cref="RunAsync"/>, but ends early when a criterion is met.</summary>
-    internal static async Task<LedgerState> RunUntilAsync(
+    public static async Task<LedgerState> RunAsync(
         StopCriterion? stop,
         LedgerStart start,
         IReadOnlyList<Holder> holders,

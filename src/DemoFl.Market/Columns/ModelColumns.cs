@@ -20,8 +20,6 @@ internal sealed class ModelColumns
     /// <exception cref="InvalidDataException">The columns are unsuitable for a model; the message says why.</exception>
     public ModelColumns(TableSchema schema, IReadOnlyDictionary<string, Usual> usual)
     {
-        ArgumentNullException.ThrowIfNull(schema);
-        ArgumentNullException.ThrowIfNull(usual);
         Schema = schema;
         Usual = usual;
         _inputs = new TableInputs(schema);
@@ -81,7 +79,6 @@ internal sealed class ModelColumns
         TableOptions? options = null
     )
     {
-        ArgumentNullException.ThrowIfNull(schema);
         var standardised = schema.Fields.Index().Where(field => HasScale(field.Item));
         int[] fields = [.. standardised.Select(field => field.Index)];
         double[] sums = new double[fields.Length],
@@ -158,10 +155,6 @@ internal sealed class ModelColumns
                 + $"{advice} '{Schema.Fields[worst].Name}', which is missing in {missing} rows."
         );
     }
-
-    /// <summary>Predicts a standardised row's target, in the target's original unit.</summary>
-    public double Predict(IReadOnlyList<double> weights, IReadOnlyList<double> row) =>
-        Target.Centre + (Target.Spread * weights.Zip(row, (w, x) => w * x).Sum());
 
     /// <summary>Converts weights to the columns' original units: the intercept, then one coefficient per feature.</summary>
     public IReadOnlyList<double> InOwnUnits(IReadOnlyList<double> weights)

@@ -21,7 +21,6 @@ internal sealed class EthereumSpeech(IChain chain)
     /// <summary>Handles one JSON-RPC request.</summary>
     public async Task<JsonObject> AnswerAsync(JsonObject question, CancellationToken stop)
     {
-        ArgumentNullException.ThrowIfNull(question);
         var answer = new JsonObject { ["jsonrpc"] = "2.0", ["id"] = question["id"]?.DeepClone() };
         try
         {

@@ -36,7 +36,6 @@ internal sealed class ModelMarket(IChain chain, Account contract)
     /// <summary>Deploys the contract.</summary>
     public static async Task<ModelMarket> CreateAsync(Wallet creator, CancellationToken stop)
     {
-        ArgumentNullException.ThrowIfNull(creator);
         var made = await creator.SendAsync(to: null, ContractCall.BytecodeOf(nameof(ModelMarket)), BigInteger.Zero, stop);
         return new ModelMarket(creator.Chain, made!.Value);
     }

@@ -100,7 +100,6 @@ internal sealed class PaillierKey
     /// <exception cref="ArgumentException">A ciphertext is out of range for this key.</exception>
     public Opening Open(IReadOnlyList<BigInteger> sealedNumbers)
     {
-        ArgumentNullException.ThrowIfNull(sealedNumbers);
         return Prove(sealedNumbers, [.. sealedNumbers.AsParallel().AsOrdered().Select(Open)]);
     }
 

@@ -43,8 +43,6 @@ internal sealed class PaillierPublicKey
     /// <summary>Verifies a decryption proof. With a well-formed key, not even its owner can prove other plaintexts.</summary>
     public bool Holds(IReadOnlyList<BigInteger> sealedNumbers, Opening opening)
     {
-        ArgumentNullException.ThrowIfNull(sealedNumbers);
-        ArgumentNullException.ThrowIfNull(opening);
         if (opening.Numbers.Count != sealedNumbers.Count || !sealedNumbers.All(IsSealed))
         {
             return false;

@@ -33,7 +33,6 @@ internal sealed class NumberJson : JsonConverter<BigInteger>
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options)
     {
-        ArgumentNullException.ThrowIfNull(writer);
         writer.WriteBase64StringValue(value.ToByteArray(isBigEndian: true));
     }
 }
@@ -50,7 +49,6 @@ internal sealed class DecimalJson : JsonConverter<BigInteger>
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options)
     {
-        ArgumentNullException.ThrowIfNull(writer);
         writer.WriteStringValue(value.ToString(CultureInfo.InvariantCulture));
     }
 }
@@ -71,14 +69,12 @@ internal sealed class AccountJson : JsonConverter<Account>
     /// <inheritdoc/>
     public override void WriteAsPropertyName(Utf8JsonWriter writer, Account value, JsonSerializerOptions options)
     {
-        ArgumentNullException.ThrowIfNull(writer);
         writer.WritePropertyName(value.Address);
     }
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, Account value, JsonSerializerOptions options)
     {
-        ArgumentNullException.ThrowIfNull(writer);
         writer.WriteStringValue(value.Address);
     }
 }

@@ -31,8 +31,6 @@ internal sealed record OwnerConsent(
     /// <summary>Creates the consent of an owner with these rows.</summary>
     public static OwnerConsent Of(SignedText request, Account owner, string name, ReadOnlyMemory<byte> salt, PreparedRows rows)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(rows);
         double size = DemoFl.Market.RowSize.Of(RegressionOwner.Sums(rows.Rows[0].Length, rows.Rows, rows.Labels).Squares);
         return new OwnerConsent(
             request.Hash(),

@@ -27,7 +27,6 @@ internal sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, B
     /// <summary>Decrypts masked residuals if every validator's signature is valid.</summary>
     public SaleAnswer Answer(OpenQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         if (!IsSignedByValidators(question))
         {
             return new RefusalAnswer("The buyer decrypts only what validators signed.");
@@ -67,7 +66,6 @@ internal sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, B
     /// <summary>Decrypts the summed correction terms and computes the error.</summary>
     public SaleAnswer Answer(SumQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         lock (_gate)
         {
             if (!_evaluations.TryGetValue(question.Check, out var evaluation))
@@ -95,7 +93,6 @@ internal sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, B
     /// <summary>Signs the results if they match the buyer's own.</summary>
     public SaleAnswer Answer(ConfirmQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         lock (_gate)
         {
             return Matches(question.Found)
@@ -105,7 +102,7 @@ internal sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, B
     }
 
     /// <summary>Decrypts the model's weights.</summary>
-    public IReadOnlyList<double> Open(SealedModel model) => new RegressionBuyer(secret, sale.Order).Open(model);
+    public IReadOnlyList<double> Open(SealedModel model) => model.Open(secret);
 
     /// <summary>Whether the server delivered the checkpoint that was paid for, and the trainers' means.</summary>
     internal bool IsDelivery(SealedModel model, SealedModel means)

@@ -11,8 +11,6 @@ internal sealed class SaleTrainer
     /// <exception cref="ArgumentException">The rows exceed the bounds that the owner consented to.</exception>
     public SaleTrainer(Sale sale, Account own, PreparedRows rows)
     {
-        ArgumentNullException.ThrowIfNull(sale);
-        ArgumentNullException.ThrowIfNull(rows);
         int index = sale.Terms.Trainers.Index().First(t => t.Item == own).Index;
         for (int model = 0; model < sale.Models; model++)
         {
@@ -27,7 +25,6 @@ internal sealed class SaleTrainer
     /// <exception cref="ArgumentException">A model is not of this sale.</exception>
     public TrainAnswer Answer(TrainQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         var updates = question.Models.AsParallel().Select(m => (m.Key, Update: OwnerOf(m.Key).Answer(m.Value)));
         return new TrainAnswer(updates.ToDictionary(m => m.Key, m => m.Update));
 

@@ -16,9 +16,6 @@ internal sealed class SaleValidator
     /// <exception cref="ArgumentException">There are too few rows.</exception>
     public SaleValidator(Sale sale, AccountKey key, PreparedRows rows)
     {
-        ArgumentNullException.ThrowIfNull(sale);
-        ArgumentNullException.ThrowIfNull(rows);
-        ArgumentNullException.ThrowIfNull(key);
         _sale = sale;
         _key = key;
         double share = sale.Consents[key.Account].Rows / sale.Terms.Validators.Sum(v => (double)sale.Consents[v].Rows);
@@ -29,7 +26,6 @@ internal sealed class SaleValidator
     /// <exception cref="SaleFailedException">The model is not attested by its witness.</exception>
     public ErrorsAnswer Answer(ErrorsQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         var model = question.Model;
         int index = question.Model.Origin?.Model ?? 0;
         var lineage = new ModelLineage(_sale);
@@ -59,7 +55,6 @@ internal sealed class SaleValidator
     /// <summary>Computes the correction term that unmasks the sum of squares.</summary>
     public SaleAnswer Answer(CompleteQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         MaskedErrors? errors;
         lock (_evaluations)
         {
@@ -78,7 +73,6 @@ internal sealed class SaleValidator
     /// <summary>Whether the buyer has signed the aggregator's results. Only then may they be reported to the contract.</summary>
     public bool Agrees(ConfirmQuestion question)
     {
-        ArgumentNullException.ThrowIfNull(question);
         return AccountKey.IsSignedBy(_sale.Request.Buyer, question.Found.TextFor(_sale), question.Buyer);
     }
 }

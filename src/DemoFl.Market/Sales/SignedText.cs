@@ -15,7 +15,6 @@ internal sealed record SignedText(string Text, string Signature)
     /// <summary>Signs a document.</summary>
     public static SignedText Of<T>(T document, JsonTypeInfo<T> form, AccountKey key)
     {
-        ArgumentNullException.ThrowIfNull(key);
         string text = JsonSerializer.Serialize(document, form);
         return new SignedText(text, key.Sign(text));
     }
@@ -32,7 +31,6 @@ internal sealed record SignedText(string Text, string Signature)
     /// <exception cref="InvalidDataException">The document is malformed or the signature is invalid.</exception>
     public T Read<T>(JsonTypeInfo<T> form, Func<T, Account> signer)
     {
-        ArgumentNullException.ThrowIfNull(signer);
         T document;
         try
         {

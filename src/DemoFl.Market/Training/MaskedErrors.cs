@@ -24,7 +24,6 @@ internal sealed class MaskedErrors
     /// <param name="opened">The masked residuals d, with the low bits dropped, re-encrypted.</param>
     public BigInteger Complete(IReadOnlyList<BigInteger> opened)
     {
-        ArgumentNullException.ThrowIfNull(opened);
         ArgumentOutOfRangeException.ThrowIfNotEqual(opened.Count, _masks.Length);
         BigInteger product = _key.Square.Invert(_key.Together(opened, [.. _masks.Select(m => 2 * m)]));
         return _key.Add([product, _key.Encrypt(_masks.Aggregate(BigInteger.Zero, (sum, m) => sum + (m * m)))]);

@@ -65,7 +65,6 @@ internal sealed record RegressionOrder(int Columns, int Steps, double StepLength
     /// <exception cref="ArgumentException">The parameters are infeasible.</exception>
     public void Check(PaillierPublicKey key, double largestFirst)
     {
-        ArgumentNullException.ThrowIfNull(key);
         ArgumentOutOfRangeException.ThrowIfLessThan(Columns, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(Steps, 1);
         if (!(LabelSize > 0 && double.IsFinite(LabelSize)))

@@ -28,10 +28,6 @@ internal sealed class RegressionOwner
         double share
     )
     {
-        ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(order);
-        ArgumentNullException.ThrowIfNull(rows);
-        ArgumentNullException.ThrowIfNull(labels);
         ArgumentOutOfRangeException.ThrowIfNotEqual(labels.Count, rows.Count);
         if (share is not (> 0 and <= 1))
         {
@@ -71,7 +67,6 @@ internal sealed class RegressionOwner
     /// <exception cref="ArgumentException">The model is not of this order.</exception>
     public SealedModel Answer(SealedModel model)
     {
-        ArgumentNullException.ThrowIfNull(model);
         bool hasNextStep = model.Steps >= 0 && model.Steps < _order.Steps;
         if (model.Weights.Count != _order.Columns || !hasNextStep || !model.Weights.All(_key.IsSealed))
         {

@@ -1,5 +1,4 @@
 using System.Numerics;
-using DemoFl.Storage;
 
 namespace DemoFl.Market;
 
@@ -14,43 +13,6 @@ internal sealed class RegressionValidator
     private readonly uint[][] _factors;
     private readonly double[] _labels;
 
-    /// <param name="key">The buyer's public key.</param>
-    /// <param name="order">Training parameters.</param>
-    /// <param name="rows">Rows, each with all columns, between -128 and 128.</param>
-    /// <param name="labels">The target of each row.</param>
-    /// <exception cref="ArgumentException">
-    /// The rows do not fit the order, or are so few that their errors would reveal the model.
-    /// </exception>
-    public RegressionValidator(PaillierPublicKey key, RegressionOrder order, IReadOnlyList<double[]> rows, IReadOnlyList<double> labels)
-    {
-        ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(order);
-        ArgumentNullException.ThrowIfNull(rows);
-        ArgumentNullException.ThrowIfNull(labels);
-        ArgumentOutOfRangeException.ThrowIfNotEqual(labels.Count, rows.Count);
-        if (rows.Count < 2 * order.Columns)
-        {
-            throw new ArgumentException(
-                $"A validator needs {2 * order.Columns} rows or more for {order.Columns} columns: errors on fewer rows could reveal the model.",
-                nameof(rows)
-            ).DueToInput();
-        }
-
-        double largest = WeightSums.LargestFactor(RegressionOrder.RowBits);
-        if (!rows.All(r => r.Length == order.Columns && r.All(x => Math.Abs(x) <= largest)))
-        {
-            throw new ArgumentException(
-                FormattableString.Invariant($"Rows must have {order.Columns} columns, each between -{largest} and {largest}."),
-                nameof(rows)
-            ).DueToInput();
-        }
-
-        _key = key;
-        _order = order;
-        _labels = [.. labels];
-        _factors = FactorsOf(rows);
-    }
-
     /// <summary>A validator of <see cref="TriangularRows"/>, whose entries are no larger than those of the original rows.</summary>
     internal RegressionValidator(PaillierPublicKey key, RegressionOrder order, PreparedRows triangular)
     {
@@ -63,7 +25,6 @@ internal sealed class RegressionValidator
     /// <summary>Computes the model's residuals, masked and encrypted.</summary>
     public MaskedErrors Ask(SealedModel model)
     {
-        ArgumentNullException.ThrowIfNull(model);
         var sums = new WeightSums(_key, model);
         int bits = RegressionOrder.BitsAfter(model.Steps) + RegressionOrder.RowBits;
         BigInteger[] masks = [.. _labels.Select(_ => RandomNumber.OfBits(bits + _order.ErrorBits + RegressionOrder.MaskBits))];

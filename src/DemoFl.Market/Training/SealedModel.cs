@@ -10,12 +10,20 @@ internal sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
     /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null until it is signed.</summary>
     public ModelSignature? Origin { get; init; }
 
+    /// <summary>Decrypts the weights with the buyer's key.</summary>
+    /// <exception cref="ArgumentException">A ciphertext is out of range for the key.</exception>
+    public double[] Open(PaillierKey key)
+    {
+        int bits = RegressionOrder.BitsAfter(Steps),
+            told = Math.Min(bits, RegressionOrder.KnownBits);
+        var truncated = Weights.Select(weight => key.Open(weight) >> (bits - told));
+        return [.. truncated.Select(weight => Math.ScaleB((double)weight, -told))];
+    }
+
     /// <summary>Sums all trainers' contributions to one step, giving the next model.</summary>
     /// <exception cref="ArgumentException">The answers do not belong together.</exception>
     public static SealedModel Add(PaillierPublicKey key, IReadOnlyList<SealedModel> answers)
     {
-        ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(answers);
         if (answers.Count == 0 || !answers.All(IsLikeFirst))
         {
             throw new ArgumentException("Answers must be of one step and one length, and encrypted by this key.", nameof(answers));
@@ -35,9 +43,6 @@ internal sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
     /// <param name="momentum">The coefficient (<see cref="RegressionOrder.MomentumAfter"/>).</param>
     public SealedModel GoOn(PaillierPublicKey key, SealedModel last, SealedModel before, double momentum)
     {
-        ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(last);
-        ArgumentNullException.ThrowIfNull(before);
         if (momentum == 0 || before.Steps == last.Steps)
         {
             return this;

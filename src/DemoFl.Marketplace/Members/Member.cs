@@ -26,7 +26,6 @@ internal sealed class Member : IAsyncDisposable
     /// <exception cref="InvalidDataException">A file in it is damaged.</exception>
     public Member(MemberSettings settings, HttpClient web, TimeProvider clock, ILogger log)
     {
-        ArgumentNullException.ThrowIfNull(settings);
         var folder = new MemberFolder(settings.Folder);
         _links = new MemberContext(settings, folder, new MarketClient(web, settings.Market, folder.Key, clock));
         _clock = clock;
@@ -43,15 +42,6 @@ internal sealed class Member : IAsyncDisposable
 
     /// <summary>URL of the market's server.</summary>
     public Uri Market => _links.Address;
-
-    /// <summary>
-    /// Permutes the owners, given in order of consent; the first become validators and the rest trainers. The default is a draw that the
-    /// owners verify. With this set, owners are warned that the buyer assigns the roles.
-    /// </summary>
-    public Action<Span<Account>> DrawRoles
-    {
-        init => _buyer.DrawRoles = value;
-    }
 
     /// <summary>The current connection error; null while the market is reachable.</summary>
     public string? Problem => _worker.Problem;
@@ -155,7 +145,6 @@ internal sealed class Member : IAsyncDisposable
     /// <summary>Orders a model, and declares the columns in which the owners' categories or scales really differ.</summary>
     internal async Task<string> OrderAsync(ModelRequest draft, IReadOnlyList<string> ownersDifferIn, CancellationToken stop)
     {
-        ArgumentNullException.ThrowIfNull(draft);
         var offered = await OfferedAsync(stop);
         var columns = draft.Columns();
         if (new ColumnDifferences(offered, columns, ownersDifferIn).Refusal is { } refusal)

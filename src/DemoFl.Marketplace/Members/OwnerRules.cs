@@ -23,7 +23,6 @@ internal sealed record OwnerRules
     /// <summary>The reason why the policy rejects a request; null if it allows it.</summary>
     public string? ObjectionTo(ModelRequest request)
     {
-        ArgumentNullException.ThrowIfNull(request);
         if (Buyers.Count > 0 && !Buyers.Contains(request.Buyer))
         {
             return "Your rules exclude this buyer.";

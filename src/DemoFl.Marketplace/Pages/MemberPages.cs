@@ -52,7 +52,6 @@ internal sealed class MemberPages : IAsyncDisposable
         Action<ILoggingBuilder> logging
     )
     {
-        ArgumentNullException.ThrowIfNull(member);
         var users = new UserFile(member.Folder.FileFor("users.json"));
         string? code = users.IsEmpty ? RandomNumberGenerator.GetString(CodeLetters, CodeLength) : null;
         var builder = WebHost.Create(address, port, certificate, logging, PageJson.Default);

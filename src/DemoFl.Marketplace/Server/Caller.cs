@@ -22,8 +22,6 @@ internal sealed record Caller(Account Account)
     /// <summary>Binds the route parameter; throws if the request is not authenticated.</summary>
     public static ValueTask<Caller?> BindAsync(HttpContext http, ParameterInfo parameter)
     {
-        ArgumentNullException.ThrowIfNull(http);
-        ArgumentNullException.ThrowIfNull(parameter);
         return ValueTask.FromResult<Caller?>(Require(http));
     }
 

@@ -39,7 +39,6 @@ internal sealed class MarketServer : IAsyncDisposable
         CancellationToken stop
     )
     {
-        ArgumentNullException.ThrowIfNull(settings);
         var builder = WebHost.Create(settings.Address, settings.Port, settings.Certificate, logging, MarketplaceJson.Default);
         var web = builder.Build();
         var ethereum = new HttpClient { Timeout = TimeSpan.FromSeconds(30) };

@@ -67,7 +67,8 @@ internal sealed record DisclosureLogFile(
         if (length < Head.Length || sections is null || !EndsWithHash(file, length))
         {
             throw new InvalidDataException(
-                $"{path} is damaged, or of a later release; restore it from a backup. This disclosure log is the only record of the dataset's earlier answers."
+                $"{path} is damaged, or has a later format version; restore it from a backup. "
+                    + "This disclosure log is the only record of the dataset's earlier answers."
             );
         }
 

@@ -75,16 +75,15 @@ internal sealed partial class OwnerBook
         }
     }
 
-    /// <summary>Whether each histogram may be exact: its column has answered with no other edges.</summary>
+    /// <summary>Whether each histogram may be exact: its column has answered with no other edges. Records those that may.</summary>
     /// <param name="histograms">The histograms.</param>
-    /// <param name="records">Whether to record those that may.</param>
-    internal bool[] Admit(ExactBins[] histograms, bool records)
+    internal bool[] Admit(ExactBins[] histograms)
     {
         using var fileLock = Lock();
         var log = LoadUsable();
         var known = log.Bins.ToLookup(bins => bins.Column);
         bool[] admitted = Array.ConvertAll(histograms, bins => known[bins.Column].All(bins.Equals));
-        if (records && Array.FindAll(histograms, bins => !known.Contains(bins.Column)) is { Length: > 0 } added)
+        if (Array.FindAll(histograms, bins => !known.Contains(bins.Column)) is { Length: > 0 } added)
         {
             WriteNext(log with { Bins = [.. log.Bins, .. added] });
         }

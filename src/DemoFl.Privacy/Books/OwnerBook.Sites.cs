@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace DemoFl.Privacy;
 
-// The adoption of a set of sites. It is stored as an answer without columns, which every release can read.
+// The adoption of a set of sites. It is stored as an answer without columns.
 internal sealed partial class OwnerBook
 {
     /// <summary>The set of sites that the owner adopted last, as an <see cref="ExactAnswers.Group"/>; null if there is none.</summary>

@@ -41,7 +41,7 @@ internal interface IHalfKey<out TKeys> : IDisposable
     ReadOnlyMemory<byte>? Encapsulate(ReadOnlyMemory<byte> encapsulationKey);
 
     /// <summary>
-    /// Derives channel keys bound to the <see cref="KeyAnswer.Transcript(KeyOffer, KeyAnswer)"/>; null if the peer's key is invalid.
+    /// Derives channel keys bound to the <see cref="KeyAnswer.Transcript"/>; null if the peer's key is invalid.
     /// </summary>
     TKeys? Agree(KeyOffer offer, KeyAnswer answer, Hash256 transcript, bool asHolder);
 }

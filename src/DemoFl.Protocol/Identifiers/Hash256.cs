@@ -63,10 +63,4 @@ internal readonly record struct Hash256 : IComparable<Hash256>
 
     /// <summary>Ordering by bytes.</summary>
     public static bool operator >(Hash256 left, Hash256 right) => left.CompareTo(right) > 0;
-
-    /// <summary>Ordering by bytes.</summary>
-    public static bool operator <=(Hash256 left, Hash256 right) => left.CompareTo(right) <= 0;
-
-    /// <summary>Ordering by bytes.</summary>
-    public static bool operator >=(Hash256 left, Hash256 right) => left.CompareTo(right) >= 0;
 }

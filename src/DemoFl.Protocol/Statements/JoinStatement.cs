@@ -4,7 +4,9 @@ namespace DemoFl.Protocol;
 /// What a node signs to prove its identity: the server's challenge, the TLS channel binding (SHA-256 of the server's certificate,
 /// RFC 5929 tls-server-end-point; all zero on a plaintext loopback connection), and who it is.
 /// </summary>
-internal sealed record JoinStatement(uint ProtocolVersion, RunId Run, Hash256 Challenge, Hash256 ChannelBinding, NodeId Node, Incarnation Incarnation)
+internal sealed record JoinStatement(
+    uint ProtocolVersion, RunId Run, Hash256 Challenge, Hash256 ChannelBinding, NodeId Node, Incarnation Incarnation
+)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "join";

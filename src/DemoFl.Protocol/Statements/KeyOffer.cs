@@ -38,10 +38,7 @@ internal sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation In
     public byte[] Statement() => new CanonicalWriter(Domain).Hash(OfferHash).Hash(Party.Value)
         .UInt128(Incarnation.Value).Bytes(PublicKey.Span).Bytes(Ciphertext.Span).ToArray();
 
-    /// <summary>H(offer, answer): the salt of the pair's key derivation.</summary>
-    public static Hash256 Transcript(KeyOffer offer, KeyAnswer answer) => Transcript(offer.Statement(), answer.Statement());
-
-    /// <summary>The same, for who has their bytes already.</summary>
+    /// <summary>H(offer, answer), from their statements: the salt of the pair's key derivation.</summary>
     internal static Hash256 Transcript(byte[] answered, byte[] statement) =>
         new CanonicalWriter("key-transcript", besides: answered.Length + statement.Length).Bytes(answered).Bytes(statement).ToHash();
 }

@@ -12,7 +12,9 @@ namespace DemoFl.Protocol;
 /// <param name="Incarnation">In which life of its process.</param>
 /// <param name="Offer">H(offer): the key under which parties seal to the new holder.</param>
 /// <param name="Leaders">H(L'), the leader set with the slot filled anew.</param>
-internal sealed record Replacement(RunId Run, Round Round, Term Term, Slot Slot, NodeId Holder, Incarnation Incarnation, Hash256 Offer, Hash256 Leaders)
+internal sealed record Replacement(
+    RunId Run, Round Round, Term Term, Slot Slot, NodeId Holder, Incarnation Incarnation, Hash256 Offer, Hash256 Leaders
+)
 {
     /// <summary>The signature domain.</summary>
     public const string Domain = "replacement";

@@ -14,7 +14,4 @@ internal sealed record ContributorCount
 
     /// <summary>The figures that no party sends exactly.</summary>
     public ValueList<int> Withheld { get; init; }
-
-    /// <summary>Whether parties also mark how they have measured.</summary>
-    public bool HasRemarks { get; init; }
 }

@@ -45,9 +45,6 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Whether leaders compute on their shares of the sum, and must never release them.</summary>
     public bool SumsStaySecret { get; init; }
 
-    /// <summary>Whether every leader must be a party of the round, because leaders sign or decrypt its result.</summary>
-    public bool PartiesLead { get; init; }
-
     /// <summary>Whether the server sees bins without a minimum count.</summary>
     public bool ShowsSingleRows { get; init; }
 

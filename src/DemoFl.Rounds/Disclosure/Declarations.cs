@@ -41,7 +41,8 @@ internal static class Declarations
         };
 
     /// <summary>
-    /// The declaration of an announced job. Coopetitive trees are announced by their task. An unknown subject counts as revealing exact sums.
+    /// The declaration of an announced job. Coopetitive trees are announced by their task. An unknown subject counts as revealing exact
+    /// sums.
     /// </summary>
     public static Declaration OfSubject(string subject) =>
         Find(subject) ?? OfTask(subject).FirstOrDefault(declared => declared.SumsStaySecret) ?? Unknown(subject);

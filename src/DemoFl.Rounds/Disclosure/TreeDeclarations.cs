@@ -56,7 +56,6 @@ internal static class TreeDeclarations
             Result = JointResult,
             Caveat = Overlap,
             SumsStaySecret = true,
-            PartiesLead = true,
         },
         new(Sealed, Sealed, Protection.ByName)
         {
@@ -69,7 +68,6 @@ internal static class TreeDeclarations
             Result = $"{JointResult}, to the parties only",
             Caveat = $"{Overlap} Any party can pass the model on, and without a roster the server can join as a party.",
             SumsStaySecret = true,
-            PartiesLead = true,
         },
     ];
 }

@@ -43,7 +43,7 @@ internal static class CallBroadcast
         }
         catch (InvalidDataException e)
         {
-            throw new NoAnswerException("the round's call is malformed, or of a later release", e);
+            throw new NoAnswerException("the round's call is malformed", e);
         }
     }
 }

@@ -111,7 +111,7 @@ internal sealed record CallFault(string Code, string Text)
         ChainedAssignment,
     ];
 
-    /// <summary>The fault with this code. A code of a later release counts as an exception.</summary>
+    /// <summary>The fault with this code. An unknown code counts as an exception.</summary>
     public static CallFault Named(string code) => All.FirstOrDefault(fault => fault.Code == code) ?? Exception;
 
     /// <summary>The refusal with which a party declines the call's round. It leaves the job open.</summary>

@@ -52,7 +52,7 @@ internal sealed record FunctionsRequest
     [JsonIgnore]
     public bool HasOnlyCheckedArguments => Rules is not null && !Rules.Has(ParameterKind.Unchecked);
 
-    /// <summary>Null if the text is no such request, or has a term that this release does not know.</summary>
+    /// <summary>Null if the text is no such request, or has an unknown term.</summary>
     public static FunctionsRequest? Find(string json)
     {
         try

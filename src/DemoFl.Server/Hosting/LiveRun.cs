@@ -164,7 +164,7 @@ internal sealed class LiveRun : IDisposable
 
     private bool IsQueued => Job > 0;
 
-    /// <inheritdoc cref="CoordinatedRun.RunAsync(CancellationToken, CancellationToken)"/>
+    /// <inheritdoc cref="CoordinatedRun.RunAsync"/>
     public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office = default) =>
         _run.RunAsync(Host, stop, office);
 

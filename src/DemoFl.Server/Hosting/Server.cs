@@ -62,7 +62,7 @@ internal sealed class Server : IAsyncDisposable
     {
         if (settings.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(ServerSettings.Names.In(string.Join(Environment.NewLine, errors)), nameof(settings)).DueToInput();
+            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings)).DueToInput();
         }
 
         var (folder, progress) = OpenFolder(settings, job);

@@ -140,7 +140,10 @@ internal sealed class CoordinatorService(
 
     public override Task<VectorProgress> VectorState(VectorKey request, ServerCallContext context) =>
         Answer.OfAsync(
-            context, () => Task.FromResult(new VectorProgress { ReceivedBytes = (ulong)vectors.LongProgress(CallOrigin.SessionOf(context, sessions).Node, request) }));
+            context,
+            () => Task.FromResult(
+                new VectorProgress { ReceivedBytes = (ulong)vectors.Progress(CallOrigin.SessionOf(context, sessions).Node, request) }
+            ));
 
     private async Task<Session> AdmitAsync(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {

@@ -13,8 +13,6 @@ internal sealed class ServedCertificate(OwnCertificate own)
 
     public OwnCertificate Own => own;
 
-    public X509Certificate2 Certificate => own.Certificate;
-
     public SslStreamCertificateContext Context => own.Context;
 
     /// <summary>What the proof of a node on such a connection binds itself to: the certificate's SHA-256 (RFC 5929, tls-server-end-point).</summary>

@@ -13,9 +13,6 @@ internal readonly record struct Int192(ulong Low, ulong Middle, ulong High)
     /// <summary>0.</summary>
     public static Int192 Zero => default;
 
-    /// <summary>Whether the sign bit is set.</summary>
-    public bool IsNegative => (long)High < 0;
-
     /// <summary>Sign-extends a 64-bit integer.</summary>
     public static implicit operator Int192(long value) => new((ulong)value, (ulong)(value >> 63), (ulong)(value >> 63));
 
@@ -67,7 +64,4 @@ internal readonly record struct Int192(ulong Low, ulong Middle, ulong High)
         ulong high = (a.High << bits) | (a.Middle >> (64 - bits));
         return new Int192(a.Low << bits, middle, high);
     }
-
-    /// <summary>The signed value as a big integer.</summary>
-    public BigInteger ToBigInteger() => (new BigInteger((long)High) << 128) + (new BigInteger(Middle) << 64) + Low;
 }

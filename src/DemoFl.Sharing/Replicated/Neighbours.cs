@@ -64,7 +64,7 @@ internal sealed class Neighbours(IThreeWay others, ReadOnlySpan<byte> keyWithPre
     private static byte[] Bytes<T>(T[] numbers)
         where T : unmanaged => MemoryMarshal.AsBytes(numbers.AsSpan()).ToArray();
 
-    /// <exception cref="InvalidDataException">The message has the wrong length: the peer runs another release or is dishonest.</exception>
+    /// <exception cref="InvalidDataException">The message has the wrong length: the peer is faulty or dishonest.</exception>
     private static T[] Read<T>(ReadOnlyMemory<byte> bytes, int expected)
         where T : unmanaged =>
         bytes.Length == expected * Unsafe.SizeOf<T>()

@@ -10,10 +10,7 @@ namespace DemoFl.Tables;
 /// <param name="Changes">One line per change; empty if the file adds nothing.</param>
 internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> Changes)
 {
-    /// <summary>Sentences for the owner about skipped rows and assumptions.</summary>
-    public ImmutableArray<string> Notes { get; init; } = [];
-
-    /// <summary>The records behind <see cref="Notes"/>.</summary>
+    /// <summary>Findings for the owner about skipped rows and assumptions.</summary>
     internal ImmutableArray<Diagnostic> Diagnostics { get; init; } = [];
 
     /// <summary>Extends a schema by a file.</summary>
@@ -70,12 +67,7 @@ internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string
         var remaining = findings
             .GroupBy(finding => finding.Field ?? "", finding => finding.Text)
             .Select(texts => TableCodes.TableDoesNotFit.Of(texts.Key, $"This table does not fit yet: {string.Join(" ", texts)}"));
-        ImmutableArray<Diagnostic> diagnostics = [.. survey.Notes, .. needs, .. remaining];
-        return new SchemaExtension(extended, changes.ToImmutable())
-        {
-            Diagnostics = diagnostics,
-            Notes = [.. diagnostics.Select(diagnostic => diagnostic.Text)],
-        };
+        return new SchemaExtension(extended, changes.ToImmutable()) { Diagnostics = [.. survey.Notes, .. needs, .. remaining] };
     }
 
     /// <summary>Accepts text and placeholders among numbers or dates. A column with much other text needs a mapping instead.</summary>

@@ -5,7 +5,7 @@ namespace DemoFl.Tables.Expressions;
 
 /// <summary>
 /// Writes out R's <c>x %in% c(...)</c> as <c>not missing(x) and x in [...]</c>. In R it is false for a blank, and binds more tightly
-/// than arithmetic. Nodes of every release read it as <c>in</c>, which does neither, but they all agree on the text that replaces it.
+/// than arithmetic. A node reads it as <c>in</c>, which does neither, so a new job gets the explicit text.
 /// </summary>
 internal sealed class RMembership
 {

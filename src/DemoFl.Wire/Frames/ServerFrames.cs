@@ -86,10 +86,6 @@ internal static class ServerFrames
         _ => throw new ArgumentException($"No frame for {message.GetType().Name}.", nameof(message)),
     };
 
-    /// <summary>The message of a frame.</summary>
-    /// <exception cref="WireFormatException">Malformed, or a signature is not the coordinator's.</exception>
-    public static ServerMessage FromWire(Frame frame, RunId run, Verifier verify) => FromWire(frame, run, [], verify);
-
     /// <summary>The message of a frame of a stream on which a round may have been opened before.</summary>
     /// <param name="frame">It.</param>
     /// <param name="run">The run.</param>

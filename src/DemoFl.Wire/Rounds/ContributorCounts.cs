@@ -16,7 +16,6 @@ internal static class ContributorCounts
             {
                 Shown = { value.Shown.Select(figure => (uint)figure) },
                 Withheld = { value.Withheld.Select(figure => (uint)figure) },
-                Remarks = value.HasRemarks,
             };
 
     /// <exception cref="WireFormatException">A field is out of bounds.</exception>
@@ -27,7 +26,6 @@ internal static class ContributorCounts
             {
                 Shown = Figures(value.Shown, "contributors.shown"),
                 Withheld = Figures(value.Withheld, "contributors.withheld"),
-                HasRemarks = value.Remarks,
             };
 
     private static ValueList<int> Figures(RepeatedField<uint> figures, string field) =>

@@ -36,7 +36,9 @@ internal static class PartyProcess
         _ = Task.Run(() => ListenAsync(turns, stop));
         try
         {
-            await new Node.Node(options, connection, new Silent(), NullLogger<Node.Node>.Instance).RunAsync(stop.Token);
+            await using var memories = new RunMemories();
+            var node = new Node.Node(options, connection, new Silent(), NullLogger<Node.Node>.Instance);
+            await node.RunAsync(memories, stop.Token);
         }
         catch (OperationCanceledException)
         {

@@ -111,7 +111,8 @@ internal static class CasesOfJobs
         ["{key} is set, and under rule {rule} clip is fixed, since a Byzantine party could move it. Leave it out."] =
             f => ["run", "--set", "rule=group-median:3", "--set", "clip-max=2"],
         ["rule is fltrust, which needs clean examples at the server. Set data to their file."] =
-            f => ["server", "--port", "0", "--set", "rule=fltrust", "--set", "layout=plain", "--folder", f["run"], "--key", f["server.key"]],
+            f =>
+                ["server", "--port", "0", "--set", "rule=fltrust", "--set", "layout=plain", "--folder", f["run"], "--key", f["server.key"]],
         ["rule is fltrust, and the server has no test examples for its root dataset. Set data to a set that has some."] =
             f => ["run", "--dry-run", "--allow-plain", "--set", "rule=fltrust", "--set", "layout=plain", "--set", "data=generated:train=300,test=1", "--folder", f["run"]],
         ["{key} is set, but does not apply to a ledger. Leave it out."] =

@@ -106,8 +106,10 @@ public sealed class GoldenEventTests : IDisposable
     [Fact]
     public void PublicJson_EveryEvent_GivesTheEventsText() =>
         Assert.All(SampleEvents.OfCoordinator, happened =>
-            Assert.Equal(EventWords.Of(happened), EventJson.Of(happened) is var (kind, line) ? EventWords.Of(kind, line) : "")
-        );
+        {
+            string text = RunLine.Of(happened) is { } line ? EventWords.Of(RunLine.Read(line.Kind, line.ToFields())) : "";
+            Assert.Equal(EventWords.Of(happened), text);
+        });
 
     public void Dispose() => _output.Dispose();
 

@@ -17,7 +17,7 @@ public sealed class KeysTests : FolderTests
         using var certificate = PemFiles.LoadCertificate(facts.Text("certificate"));
         using var key = IdentityKey.Load(Folder["keys", "alice.key"]);
         var claim = new IdentityClaim("alice", key.PublicKey, certificate.RawData);
-        Assert.IsType<TrustDecision.Trusted>(new FederationTrust(authority).Judge(claim, DateTimeOffset.UtcNow));
+        Assert.IsType<TrustDecision.Trusted>(new FederationTrust([authority]).Judge(claim, DateTimeOffset.UtcNow));
         Assert.Equal((10 * OneDay) + ClockSkew, certificate.NotAfter - certificate.NotBefore);
         Assert.Equal(Convert.ToHexStringLower(key.Id.Span), facts.Text("id"));
     }

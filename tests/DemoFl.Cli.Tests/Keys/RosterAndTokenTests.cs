@@ -66,9 +66,10 @@ public sealed class RosterAndTokenTests : FolderTests
         var second = (await KeysCommand.Create().FactsAsync("token", "--out", Folder["tokens.txt"])).Text("token");
 
         var tokens = JoinTokens.Load(Folder["tokens.txt"]);
-        Assert.All([first.TrimEnd('\n'), second], token => Assert.True(tokens.Admits(token, DateTimeOffset.UtcNow)));
-        Assert.All([first.TrimEnd('\n'), second], token => Assert.False(tokens.Admits(token, DateTimeOffset.UtcNow.AddDays(8))));
-        Assert.False(tokens.Admits("demofl-join-another", DateTimeOffset.UtcNow));
+        byte[] node = new byte[IdentityPublicKey.IdSize];
+        Assert.All([first.TrimEnd('\n'), second], token => Assert.False(tokens.Redeem(token, node, DateTimeOffset.UtcNow.AddDays(8))));
+        Assert.All([first.TrimEnd('\n'), second], token => Assert.True(tokens.Redeem(token, node, DateTimeOffset.UtcNow)));
+        Assert.False(tokens.Redeem("demofl-join-another", node, DateTimeOffset.UtcNow));
         Assert.DoesNotContain(first.Trim(), await File.ReadAllTextAsync(Folder["tokens.txt"]), StringComparison.Ordinal);
         Assert.DoesNotContain(first.Trim(), hint, StringComparison.Ordinal);
     }

@@ -184,7 +184,16 @@ public sealed class ModelTests : FolderTests
         var rows = Enumerable.Range(0, 25).Select(i => i % 3 == 0 ? $"6,{i}{sick}\n" : $"-6,{i}{well}\n");
         var table = Folder.Write("t.csv", $"{header}\n{string.Concat(rows)}");
 
-        var facts = await ModelCommand.Create().FactsAsync("predict", Folder["s.safetensors"], "--data", $"csv:{table},scale=none{options}", "--by-position", "--all", "--out", Folder["p.csv"]);
+        var facts = await ModelCommand.Create().FactsAsync(
+            "predict",
+            Folder["s.safetensors"],
+            "--data",
+            $"csv:{table},scale=none{options}",
+            "--by-position",
+            "--all",
+            "--out",
+            Folder["p.csv"]
+        );
 
         var (isLabelled, isNamed) = (sick == ",yes", sick == ",yes" || options.Length > 0);
         Assert.Equal((25, isLabelled ? 25 : null), (facts.Number("count"), facts["correct"]?.GetValue<int>()));
@@ -199,7 +208,9 @@ public sealed class ModelTests : FolderTests
         var model = Models.Parse("softmax", new InputShape(1, 1, 1), 2);
         Safetensors.Write(Folder["s.safetensors"], model.Layout, [-1, 1, 0, 0], new Dictionary<string, string> { ["model"] = "softmax" });
         var table = Folder.Write("t.csv", "dose,outcome\n5,yes\n-5,yes\n6,yes\n");
-        await ModelCommand.Create().RunAsync("predict", Folder["s.safetensors"], "--data", $"csv:{table},scale=none", "--by-position", "--all", "--out", Folder["p.csv"]);
+        await ModelCommand.Create().RunAsync(
+            "predict", Folder["s.safetensors"], "--data", $"csv:{table},scale=none", "--by-position", "--all", "--out", Folder["p.csv"]
+        );
         Assert.Equal(["index,label,predicted,row,class", "0,,1,2,1", "1,,0,3,0", "2,,1,4,1"], await File.ReadAllLinesAsync(Folder["p.csv"]));
     }
 
@@ -209,7 +220,18 @@ public sealed class ModelTests : FolderTests
         var model = Models.Parse("softmax", new InputShape(1, 1, 1), 2);
         Safetensors.Write(Folder["s.safetensors"], model.Layout, model.Initialise(1), new Dictionary<string, string> { ["model"] = "softmax" });
         var table = Folder.Write("t.csv", string.Concat(Enumerable.Range(0, 20).Select(i => $"{i},{i % 2}\n")));
-        var facts = await ModelCommand.Create().FactsAsync("predict", Folder["s.safetensors"], "--data", $"csv:{table},scale=none", "--by-position", "--split", "test", "--all", "--out", Folder["p.csv"]);
+        var facts = await ModelCommand.Create().FactsAsync(
+            "predict",
+            Folder["s.safetensors"],
+            "--data",
+            $"csv:{table},scale=none",
+            "--by-position",
+            "--split",
+            "test",
+            "--all",
+            "--out",
+            Folder["p.csv"]
+        );
         Assert.Equal(4, facts.Number("count"));
         Assert.StartsWith("index,label,predicted\n", await File.ReadAllTextAsync(Folder["p.csv"]), StringComparison.Ordinal);
     }

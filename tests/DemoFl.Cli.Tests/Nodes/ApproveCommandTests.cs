@@ -166,7 +166,7 @@ public sealed class ApproveCommandTests : FolderTests
     {
         var source = SourceOf("t.csv");
         string path = Folder.Write("s.json", """{"fields": [{"name": "age", "type": "integer", "missingValues": ["45"]}]}""");
-        ColumnReadings.Accept(source, TableSchema.Parse("""{"fields": [{"name": "age", "type": "number"}]}"""u8), [0]);
+        AcceptedReadings.Add(source, TableSchema.Parse("""{"fields": [{"name": "age", "type": "number"}]}"""u8), [0]);
 
         await DataCommand.Create().RunAsync([.. command.Split(' '), source.Path, option, path]);
         using var rows = source.Open(TableSchema.Read(path), [0]);

@@ -203,7 +203,7 @@ public sealed class ChangedTableTests : FolderTests
     [Theory]
     [InlineData("{\"version\":1,\"key\":\"AA", "is damaged. Restore it")]
     [InlineData("{\"version\":1}", "is damaged. Restore it")]
-    [InlineData("{\"version\":2}", "of a later release")]
+    [InlineData("{\"version\":2}", "of a later format version")]
     public void File_ThatCannotBeRead_IsRefusedAndKept(string content, string message)
     {
         Write(First);

@@ -55,8 +55,8 @@ public sealed class DisclosureLogPlaceTests : FolderTests
     {
         var place = new DisclosureLogPlace(Folder["t.csv.book"], Folder["state"]);
         var beside = OwnerBook.Open(place.Prepare());
-        OwnerBook.Open(place.Prepare(isWritable: false)).EnterNoised(1);
-        beside.EnterNoised(2);
+        OwnerBook.Open(place.Prepare(isWritable: false)).EnterNoised(1, isApproved: false);
+        beside.EnterNoised(2, isApproved: false);
 
         Assert.Throws<InvalidDataException>(() => place.Prepare());
     }

@@ -56,7 +56,7 @@ public sealed class EndedJobTests : FolderTests
         await using var federation = await StartAsync(host => host with { RequiresApproval = true });
         var queue = federation.OpenQueue("queue");
         await WaitForApprovalAsync(federation, queue, "dataset=trial");
-        await queue.AddAsync("", new Dictionary<string, string>(), DateTimeOffset.UtcNow);
+        await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow);
         var other = federation.RunAsync(2, "dataset=trial parties=4");
         await federation.HoldAsync(2, HoldKind.Approval);
         Requests[1].Approve();
@@ -100,7 +100,7 @@ public sealed class EndedJobTests : FolderTests
 
     private static async Task WaitForApprovalAsync(StandingFederation federation, JobStore queue, string keys)
     {
-        uint number = (await queue.AddAsync("", new Dictionary<string, string>(), DateTimeOffset.UtcNow)).Number;
+        uint number = (await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow)).Number;
         var job = federation.RunAsync(number, keys);
         await federation.HoldAsync(number, HoldKind.Approval);
         federation.Suspend();

@@ -137,7 +137,7 @@ public sealed class TrainingPersonsTests : VisitsTests
         {
             using var turns = new SemaphoreSlim(1);
             var trainer = new TableTrainer("p", terms => Source.Load(1, terms)[0], turns) { Log = new(() => Folder["book"], 10, "") };
-            await trainer.ReadAsync(TermsOf(JobOf($"where={condition}")));
+            await trainer.ReadAsync(TermsOf(JobOf($"where={condition}")), default, ProtectionLevel.Strict);
         }
     }
 

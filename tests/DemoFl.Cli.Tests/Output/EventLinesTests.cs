@@ -97,7 +97,7 @@ public sealed class EventLinesTests : IDisposable
         new EventLines(_output).On(happened);
         Assert.Equal(json + "\n", _output.ToString());
         var line = JsonNode.Parse(json)!.AsObject();
-        Assert.Equal(text, EventWords.Of(line["event"]!.GetValue<string>(), line));
+        Assert.Equal(text, EventWords.Of(RunLine.Read(line["event"]!.GetValue<string>(), line)));
     }
 
     [Fact]
@@ -123,10 +123,16 @@ public sealed class EventLinesTests : IDisposable
 
     [Theory]
     [InlineData("", "uncoded")]
-    [InlineData(""","diagnostic":{"code":"scales-clipped","severity":"warning","audience":"analyst","text":"badly scaled"}""", "scales-clipped")]
+    [
+        InlineData(
+            ""","diagnostic":{"code":"scales-clipped","severity":"warning","audience":"analyst","text":"badly scaled"}""", "scales-clipped"
+        )
+    ]
     public void Parse_StoredEventOfClippedStatistics_IsStillAWarning(string diagnostic, string code)
     {
-        var line = RunLine.Parse($$"""{"event":"statisticsClipped","round":1,"stage":"means","values":3,"clip":4294967296{{diagnostic}}}""");
+        var line = RunLine.Parse(
+            $$"""{"event":"statisticsClipped","round":1,"stage":"means","values":3,"clip":4294967296{{diagnostic}}}"""
+        );
 
         Assert.Equal(code, RunLine.DiagnosticOf(line)!.Code);
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 
 namespace DemoFl.Cli.Tests.Runs;
@@ -54,6 +55,6 @@ public sealed class ReorganisationsTests
     private void On(string line)
     {
         var json = JsonNode.Parse(line)!.AsObject();
-        _log.On(json.Text("event"), json);
+        _log.On(RunLine.Read(json.Text("event"), json));
     }
 }

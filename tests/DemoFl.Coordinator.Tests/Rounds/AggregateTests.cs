@@ -168,7 +168,7 @@ public sealed class AggregateTests
         {
             var vector = new RingVector(encoding.Ring, Dimension);
             float[] update = [.. updates[party], .. new float[Dimension - updates[party].Length]];
-            FixedPoint.Encode(update, encoding.Weight(samples[party]), encoding, rounding, vector);
+            FixedPoint.EncodeDelta(new float[update.Length], update, encoding.Weight(samples[party]), encoding, rounding, vector);
             var lanes = new Lanes((ulong)samples[party], 0, 0, 0, 0).ToVector();
             for (int leader = 0; leader < leaders; leader++)
             {

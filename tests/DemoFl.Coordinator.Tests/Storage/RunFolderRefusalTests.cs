@@ -18,7 +18,7 @@ public sealed class RunFolderRefusalTests : FolderTests
 
         string newest = Folder["checkpoints/round-000001.safetensors"];
         Safetensors.Write(newest, Job.Parameters, Changed(1).Parameters, new Dictionary<string, string> { ["schema"] = "3" });
-        Assert.Equal($"{newest} has schema version 3; this program reads 1 and 2, another release may read it.", Refusal());
+        Assert.Equal($"{newest} has schema version 3; this program reads 1 and 2, another version of DemoFl may read it.", Refusal());
         File.Delete(newest);
         Assert.Equal($"{newest} is missing.", Refusal());
     }

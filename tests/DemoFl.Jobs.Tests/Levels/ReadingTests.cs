@@ -155,7 +155,7 @@ public sealed class ReadingTests : InMemoryFolderTests
         var source = Sites.SourceOf(0);
         var keyed = Parse($$"""{"primaryKey": "load", "fields": [{{Bounded(120)}}, {{Load}}]}""");
         Assert.Equal(["'age' is read as integer; at most 120."], ColumnReadings.Describe(source, keyed, [0]).Lines);
-        ColumnReadings.Accept(source, keyed, [0, 1]);
+        AcceptedReadings.Add(source, keyed, [0, 1]);
 
         Assert.Equal(
             ["'load' is read differently: primaryKey was 'true' and is now not set."],
@@ -170,7 +170,7 @@ public sealed class ReadingTests : InMemoryFolderTests
     [InlineData(99, false)]
     public async Task Ask_AfterTheOwnersDraftWasChanged_IsAnsweredOnlyIfItIsWiderAndOnlyOnce(int maximum, bool isAnswered)
     {
-        ColumnReadings.Accept(Sites.SourceOf(0), Use(Bounded(100), Load), [0]);
+        AcceptedReadings.Add(Sites.SourceOf(0), Use(Bounded(100), Load), [0]);
         Use(Bounded(maximum), Load);
 
         Assert.Equal(isAnswered, await Record.ExceptionAsync(() => Sites.AskAsync(Ages)) is null);

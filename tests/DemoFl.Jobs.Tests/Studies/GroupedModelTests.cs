@@ -75,7 +75,7 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     {
         // The column patient looks like an identifier, so owners must accept its use.
         var schema = Tables.TableSchema.Read(Sites.ValuesOf(question).Schema);
-        Sites.Rows.Index().ToList().ForEach(site => Learning.ColumnReadings.Accept(Sites.SourceOf(site.Index), schema, [0]));
+        Sites.Rows.Index().ToList().ForEach(site => AcceptedReadings.Add(Sites.SourceOf(site.Index), schema, [0]));
         if (objection is not null)
         {
             Assert.Contains(objection, await Sites.RefusalAsync(question), StringComparison.Ordinal);

@@ -17,16 +17,11 @@ public sealed class EvaluatorTests
     }
 
     [Fact]
-    public void Tally_OfAModel_AgreesWithEvaluateOnAnyNumberOfThreads()
+    public void PredictOutputs_OfAModel_AgreesWithEvaluate()
     {
         var model = DemoFl.Learning.Models.Parse("mlp:20", Data.Input, Data.Classes);
         var parameters = model.Initialise(1);
         var evaluation = Evaluator.Evaluate(model, parameters, Data, CancellationToken.None);
-        var tally = Assert.IsType<ClassTally>(Evaluator.Tally(model, parameters, Data, CancellationToken.None));
-        Assert.Equal((evaluation.Count, evaluation.Accuracy), (tally.Count, tally.Accuracy));
-        Assert.Equal(evaluation.Loss, tally.LogLoss, 1e-7);
-        Assert.Equal(tally.ToIntegers(), Evaluator.Tally(model, parameters, Data, CancellationToken.None, threads: 4).ToIntegers());
-
         var probabilities = Evaluator.PredictOutputs(model, parameters, Data, CancellationToken.None, threads: 2).Chunk(Data.Classes).ToArray();
         Assert.Equal(evaluation.Loss, probabilities.Index().Average(p => -Math.Log(p.Item[Data.LabelOf(p.Index)])), 1e-5);
         Assert.All(probabilities, each => Assert.Equal(1, each.Sum(), 1e-5f));
@@ -60,16 +55,5 @@ public sealed class EvaluatorTests
         Assert.Throws<ArgumentOutOfRangeException>(() => Evaluator.Evaluate(model, parameters, Data, CancellationToken.None, threads: 0));
         Assert.Empty(Evaluator.Predict(model, parameters, Data.Subset([]), CancellationToken.None));
         Assert.Throws<OperationCanceledException>(() => Evaluator.Evaluate(model, parameters, Data, new CancellationToken(true)));
-    }
-
-    [Fact]
-    public void WeightedMean_Parties_WeighsBySampleCount()
-    {
-        Assert.Equal([4f, -1f], FedAvg.WeightedMean([[1, 2], [5, -2]], [1, 3]));
-        Assert.Equal([1f, 2f], FedAvg.WeightedMean([[1, 2], [5, -2]], [7, 0]));
-        Assert.Throws<ArgumentException>(() => FedAvg.WeightedMean([], []));
-        Assert.Throws<ArgumentException>(() => FedAvg.WeightedMean([[1], [1, 2]], [1, 1]));
-        Assert.Throws<ArgumentException>(() => FedAvg.WeightedMean([[1], [2]], [0, 0]));
-        Assert.Throws<ArgumentException>(() => FedAvg.WeightedMean([[1], [2]], [2, -1]));
     }
 }

@@ -157,7 +157,7 @@ public sealed class LocalTrainerTests
         var model = DemoFl.Learning.Models.Parse("mlp:32", Data.Input, Data.Classes);
         var error = Assert.Throws<TrainingDivergedException>(
             () => new LocalTrainer(model, Data).Train(model.Initialise(1), new TrainingSettings(20, 4, 100), 1, CancellationToken.None));
-        Assert.Equal(100, error.LearningRate);
+        Assert.Contains("lower lr, which is 100,", error.Message, StringComparison.Ordinal);
         Assert.Contains("lower lr, which is 100", error.Message, StringComparison.Ordinal);
     }
 

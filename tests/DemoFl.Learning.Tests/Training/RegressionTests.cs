@@ -26,10 +26,6 @@ public sealed class RegressionTests
         var predictions = Evaluator.PredictOutputs(model, parameters, data, CancellationToken.None, threads: 2);
         for (var i = 0; i < data.Count; i++)
             Assert.Equal(data.TargetOf(i), predictions[i], 0.05f);
-
-        var tally = Assert.IsType<NumberTally>(Evaluator.Tally(model, parameters, data, CancellationToken.None, threads: 2, unit: 10));
-        Assert.Equal(predictions.Index().Average(p => Math.Abs(p.Item - data.TargetOf(p.Index))), tally.Mae, 1e-5);
-        Assert.InRange(tally.R2, 0.99, 1);
     }
 
     [Fact]

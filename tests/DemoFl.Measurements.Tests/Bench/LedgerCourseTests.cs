@@ -14,8 +14,8 @@ public sealed class LedgerCourseTests
             Byzantine = 2,
             CreateByzantine = (index, key, examples) => new NoiseAttacker(index, key, examples, sigma: 200, isColluding: true),
         };
-        float[] voted = course.Model().ToSoftmax();
+        float[] voted = course.Model().ToTensors();
         Assert.Contains(voted, weight => weight != 0);
-        Assert.Equal(voted, (course with { HasVotes = false }).Model().ToSoftmax());
+        Assert.Equal(voted, (course with { HasVotes = false }).Model().ToTensors());
     }
 }

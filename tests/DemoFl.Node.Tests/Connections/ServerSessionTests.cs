@@ -58,7 +58,8 @@ public sealed class ServerSessionTests
         };
 
         var node = new Node(Options(server, key), connection, new Nobody(), NullLogger<Node>.Instance, clock);
-        await Assert.ThrowsAsync<RpcException>(() => node.RunAsync(CancellationToken.None));
+        await using var memories = new RunMemories();
+        await Assert.ThrowsAsync<RpcException>(() => node.RunAsync(memories, CancellationToken.None));
         Assert.Equal(5, stopping.Calls);
     }
 

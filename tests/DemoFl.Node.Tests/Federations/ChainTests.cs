@@ -16,8 +16,9 @@ public sealed class ChainTests : IDisposable
     [Fact]
     public async Task Run_EverybodyKnowsTheRootAlone_Commits()
     {
-        var trust = new FederationTrust(_chain.Root);
+        var trust = new FederationTrust([_chain.Root]);
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Chain = _server, Trust = trust });
+        federation.TlsAuthority = _chain.Root;
         for (int i = 0; i < 3; i++)
         {
             var key = IdentityKey.Create();
@@ -31,7 +32,6 @@ public sealed class ChainTests : IDisposable
                     Key = key,
                     Trust = trust,
                     Certificate = certificate,
-                    TlsAuthority = _chain.Root,
                 }
             );
         }
@@ -48,7 +48,7 @@ public sealed class ChainTests : IDisposable
             s with
             {
                 Chain = _server,
-                ClientAuthority = new FederationTrust(_chain.Root),
+                ClientAuthority = new FederationTrust([_chain.Root]),
             }
         );
         using var own = new OwnCertificate(_chain.Node("alice"), [IssuedChain.Bare(_chain.Middle)]);

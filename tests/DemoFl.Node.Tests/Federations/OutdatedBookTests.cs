@@ -17,7 +17,7 @@ public sealed class OutdatedBookTests : FolderTests
     [InlineData(Layout.Rotating)]
     internal async Task Run_AfterTheBookWentBack_HasNoAnswerOfItsTable(Layout layout)
     {
-        OwnerBook.Open(Book).EnterNoised(1);
+        OwnerBook.Open(Book).EnterNoised(1, isApproved: false);
         byte[] earlier = await File.ReadAllBytesAsync(Book);
         Assert.Equal(Nodes, await AskAsync(layout, question: 2));
         Assert.Equal(Nodes, await AskAsync(layout, question: 3));
@@ -26,7 +26,7 @@ public sealed class OutdatedBookTests : FolderTests
         Assert.Equal(Nodes - 1, await AskAsync(layout, question: 4));
         Assert.Contains(
             "stale copy",
-            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Book).EnterNoised(5)).Message,
+            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Book).EnterNoised(5, isApproved: false)).Message,
             StringComparison.Ordinal
         );
     }
@@ -85,7 +85,7 @@ public sealed class OutdatedBookTests : FolderTests
 
         public Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
         {
-            book?.EnterNoised(question);
+            book?.EnterNoised(question, isApproved: false);
             return Task.FromResult<PartyAnswer>(new ExactAnswer([1]) { Book = book });
         }
 

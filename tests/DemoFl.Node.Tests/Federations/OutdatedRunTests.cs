@@ -24,7 +24,7 @@ public sealed class OutdatedRunTests
         await federation.ReviveServerAsync();
         var old = federation.Server.Run;
         var outdated = await Assert.ThrowsAsync<OutdatedRunException>(() => federation.Server.Completion.WaitAsync(Timeouts.Hang));
-        Assert.Equal((old, new Round(4)), (outdated.Head.Run, outdated.Head.Round));
+        Assert.Matches("signature for term [0-9]+ and round 4$", outdated.Message);
         Assert.Empty(federation.Events.All.Skip(before).OfType<CoordinatorEvent.RoundStarted>());
 
         await federation.FellServerAsync();

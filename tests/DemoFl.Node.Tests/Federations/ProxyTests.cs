@@ -18,7 +18,8 @@ public sealed class ProxyTests : IDisposable
     [InlineData("ada:s@cret")]
     public async Task Run_EveryNodeBehindAProxy_Commits(string? login)
     {
-        await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Certificate = _certificate });
+        await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Chain = new(_certificate) });
+        federation.TlsAuthority = _authority;
         await using var proxy = new ConnectProxy(federation.Address.Port, login: login);
         var server = new UriBuilder(federation.Address) { Host = ConnectProxy.Host }.Uri;
         string address = login is null ? proxy.Place : proxy.Place.Replace("//", "//ada:s%40cret@", StringComparison.Ordinal);
@@ -27,7 +28,7 @@ public sealed class ProxyTests : IDisposable
             federation.Join(
                 $"n-{i}",
                 StubTrainer.Steady(),
-                o => o with { TlsAuthority = _authority, Server = server },
+                o => o with { Server = server },
                 proxy: ServerProxy.Parse(address)
             );
         }

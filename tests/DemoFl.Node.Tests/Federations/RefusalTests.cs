@@ -7,17 +7,17 @@ public sealed class RefusalTests
 {
     [Fact]
     public async Task RunAsync_FewerLeadersThanTheOwnersFloor_NamesTheFix() =>
-        Assert.Contains("raise 'leaders' in the job, or lower Policy.MinLeaders", await RefusalAsync(
+        Assert.Contains("raise 'leaders' in the job, or lower --min-leaders", await RefusalAsync(
             Rules.Of(3, 1), o => o with { Policy = new NodePolicy(MinLeaders: 4) }), StringComparison.Ordinal);
 
     [Fact]
     public async Task RunAsync_KMinBelowTheOwnersFloor_NamesTheFix() =>
-        Assert.Contains("raise 'k-min' in the job, or lower Policy.MinKMin", await RefusalAsync(
+        Assert.Contains("raise 'k-min' in the job, or lower --min-k", await RefusalAsync(
             Rules.Of(3, 1), o => o with { Policy = new NodePolicy(MinKMin: 5) }), StringComparison.Ordinal);
 
     [Fact]
     public async Task RunAsync_PlainWithoutTheOwnersWord_NamesTheFix() =>
-        Assert.Contains("Policy.AllowPlain", await RefusalAsync(
+        Assert.Contains("--allow-plain", await RefusalAsync(
             Rules.Of(3, 1, Layout.Plain), o => o with { Policy = new NodePolicy() }), StringComparison.Ordinal);
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class RefusalTests
         var member = federation.Join("loud", StubTrainer.Moving((_, _) => 0, 1), o => o with { Server = new Uri("http://fl.example:7070"), Name = "Loud" });
 
         var failure = await Assert.ThrowsAsync<ArgumentException>(() => member.Completion);
-        Assert.Contains("say Insecure", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("is plaintext beyond this machine", failure.Message, StringComparison.Ordinal);
         Assert.Contains("Name 'Loud'", failure.Message, StringComparison.Ordinal);
     }
 

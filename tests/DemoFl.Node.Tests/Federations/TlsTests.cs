@@ -17,7 +17,7 @@ public sealed class TlsTests : IDisposable
     public async Task Run_CertificateOfTheNamedAuthority_Commits()
     {
         await using var federation = await StartAsync();
-        federation.JoinAll(3, (o, _) => o with { TlsAuthority = _authority });
+        federation.JoinAll(3);
 
         await federation.CompleteAsync();
 
@@ -29,16 +29,18 @@ public sealed class TlsTests : IDisposable
     {
         using var others = FederationAuthority.CreateAuthority("others", TimeSpan.FromDays(30), Now);
         await using var federation = await StartAsync();
+        federation.TlsAuthority = others;
 
-        await AssertRefusedAtOnceAsync(federation, "pass its certificate with TlsAuthority", o => o with { TlsAuthority = others });
+        await AssertRefusedAtOnceAsync(federation, "pass its certificate with --tls-ca", o => o);
     }
 
     [Fact]
     public async Task RunAsync_NoAuthorityNamedAndNoneKnown_NeverJoins()
     {
         await using var federation = await StartAsync();
+        federation.TlsAuthority = null;
 
-        await AssertRefusedAtOnceAsync(federation, "name it by TlsAuthority", o => o);
+        await AssertRefusedAtOnceAsync(federation, "name it by --tls-ca", o => o);
     }
 
     [Fact]
@@ -53,7 +55,7 @@ public sealed class TlsTests : IDisposable
 
         await AssertRefusedAtOnceAsync(federation, "is not a server's", o => o with
         {
-            TlsAuthority = _authority, Server = new UriBuilder(middle.Address) { Host = "localhost" }.Uri,
+            Server = new UriBuilder(middle.Address) { Host = "localhost" }.Uri,
         });
     }
 
@@ -64,7 +66,7 @@ public sealed class TlsTests : IDisposable
         await using var federation = await StartAsync();
         await using var middle = new Wire(federation.Address, elsewhere);
 
-        await AssertRefusedAtOnceAsync(federation, "is for another host: fl.example. ", o => o with { TlsAuthority = _authority, Server = middle.Address });
+        await AssertRefusedAtOnceAsync(federation, "is for another host: fl.example. ", o => o with { Server = middle.Address });
     }
 
     [Fact]
@@ -74,7 +76,7 @@ public sealed class TlsTests : IDisposable
         await using var federation = await StartAsync();
         await using var middle = new Wire(federation.Address, another);
 
-        var member = federation.Join("n", StubTrainer.Steady(), o => o with { TlsAuthority = _authority, Server = middle.Address });
+        var member = federation.Join("n", StubTrainer.Steady(), o => o with { Server = middle.Address });
 
         var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => member.Completion.WaitAsync(Timeouts.Hang));
         Assert.Contains("another server's certificate in between; if a proxy ends TLS there, have it pass TLS through", refusal.Message, StringComparison.Ordinal);
@@ -97,5 +99,10 @@ public sealed class TlsTests : IDisposable
         Assert.Contains(words, failure.Message, StringComparison.Ordinal);
     }
 
-    private Task<Federation> StartAsync() => Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Certificate = _certificate });
+    private async Task<Federation> StartAsync()
+    {
+        var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Chain = new(_certificate) });
+        federation.TlsAuthority = _authority;
+        return federation;
+    }
 }

@@ -172,7 +172,7 @@ public sealed class DisclosureGateTests : FolderTests
         var gate = new DisclosureGate(null, null, null);
         var opened = OwnerBook.Open(Folder["t.book"]);
         var entered = OwnerBook.Open(Folder["t.book"]);
-        entered.EnterNoised(1);
+        entered.EnterNoised(1, isApproved: false);
 
         Assert.All(["cox-strict", "histogram-audited", "preparation-strict", "study", "trees", "statistics-strict"], subject =>
         {

@@ -43,7 +43,7 @@ public sealed class LargeVectorTests
             float[] model = [.. before];
             var vector = isInPlace ? RingVector.InPlaceOf(ring, before, after) : new RingVector(ring, Length);
             var lanes = new RingVector(RingWidth.Bits64, 10 + encoding.LaneCount);
-            encoding.Write(before, after, 1, [2, 2, 2], new RoundingDown(), vector, lanes);
+            encoding.Write(before, after, 1, [2, 2, 2], new RoundingDown(), dither: new RoundingDown(), vector, lanes);
             encoding.Apply(vector, lanes, [2, 2, 2], 1, model);
             Mask.Subtract(seed, vector, lanes);
             return (Blob.HashOf([.. vector.Chunks, lanes.Memory]), new Blob(model).Hash);

@@ -83,8 +83,10 @@ public sealed partial class EmittedTests
     {
         var gate = new Gate(new Round(1));
         var federation = await Federation.StartAsync(
-            Rules.Of(3, 1) with { Care = new LeaderCare(TimeSpan.FromMilliseconds(50), MissedBeats: 100) }, with: s => s with { Certificate = certificate });
-        federation.JoinAll(Enumerable.Range(0, 3).Select(_ => gate.Trainer()), (o, _) => o with { TlsAuthority = authority });
+            Rules.Of(3, 1) with { Care = new LeaderCare(TimeSpan.FromMilliseconds(50), MissedBeats: 100) },
+            with: s => s with { Chain = new(certificate) });
+        federation.TlsAuthority = authority;
+        federation.JoinAll(Enumerable.Range(0, 3).Select(_ => gate.Trainer()));
 
         using var patience = new CancellationTokenSource(Timeouts.Hang);
         while (!signals.Measured.Any(m => m.Instrument == "demofl.heartbeat.duration"))

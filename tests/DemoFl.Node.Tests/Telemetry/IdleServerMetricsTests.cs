@@ -16,7 +16,7 @@ public sealed class IdleServerMetricsTests : FolderTests
         using var key = IdentityKey.Create();
         using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(30), now);
         using var certificate = FederationAuthority.IssueServer(authority, ["127.0.0.1"], TimeSpan.FromDays(10), now);
-        var settings = RunningServer.Settings(Folder.Path, key) with { HttpPort = 0, Certificate = certificate };
+        var settings = RunningServer.Settings(Folder.Path, key) with { HttpPort = 0, Chain = new(certificate) };
         await using var listener = await Listener.StartAsync(settings, Folder["audit.jsonl"], _ => { }, TimeProvider.System);
         var jobs = JobStore.Open(Folder.Path);
         jobs.Take(

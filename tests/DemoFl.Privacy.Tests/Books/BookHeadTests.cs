@@ -12,23 +12,23 @@ public sealed class BookHeadTests : FolderTests
     [Fact]
     public void RefusalAfter_AnEntryThatIsThere_IsNone()
     {
-        _book.EnterNoised(1);
+        _book.EnterNoised(1, isApproved: false);
         var first = _book.Head();
-        _book.EnterNoised(2);
+        _book.EnterNoised(2, isApproved: false);
 
         Assert.Null(OwnerBook.Open(Path).RefusalAfter(first));
         _book.Head();
         Assert.Null(_book.RefusalAfter(first));
-        _book.EnterNoised(3);
+        _book.EnterNoised(3, isApproved: false);
     }
 
     /// <summary>The stale log then refuses every query, until the newest copy is put back.</summary>
     [Fact]
     public void RefusalAfter_AnEntryThatAnEarlierCopyLacks_ForbidsEveryAnswer()
     {
-        _book.EnterNoised(1);
+        _book.EnterNoised(1, isApproved: false);
         byte[] earlier = File.ReadAllBytes(Path);
-        _book.EnterNoised(2);
+        _book.EnterNoised(2, isApproved: false);
         byte[] newest = File.ReadAllBytes(Path);
         var seen = _book.Head();
 
@@ -37,12 +37,12 @@ public sealed class BookHeadTests : FolderTests
         Assert.Contains("stale copy", restored.RefusalAfter(seen), StringComparison.Ordinal);
         Assert.Contains(
             "stale copy",
-            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Path).EnterNoised(1)).Message,
+            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Path).EnterNoised(1, isApproved: false)).Message,
             StringComparison.Ordinal
         );
 
         File.WriteAllBytes(Path, newest);
-        OwnerBook.Open(Path).EnterNoised(3);
+        OwnerBook.Open(Path).EnterNoised(3, isApproved: false);
     }
 
     /// <summary>A diverged copy with the same entry count is detected by its nonces.</summary>
@@ -50,12 +50,12 @@ public sealed class BookHeadTests : FolderTests
     public void RefusalAfter_AnEntryOfACopyThatWentAnotherWay_ForbidsEveryAnswer()
     {
         byte[] earlier = File.ReadAllBytes(Path);
-        _book.EnterNoised(1);
+        _book.EnterNoised(1, isApproved: false);
         var seen = _book.Head();
         File.WriteAllBytes(Path, earlier);
         var other = OwnerBook.Open(Path);
-        other.EnterNoised(1);
-        other.EnterNoised(2);
+        other.EnterNoised(1, isApproved: false);
+        other.EnterNoised(2, isApproved: false);
 
         Assert.NotNull(other.RefusalAfter(seen));
     }
@@ -64,16 +64,16 @@ public sealed class BookHeadTests : FolderTests
     [Fact]
     public void RefusalAfter_HeadThatTheLogNeverSigned_IsNone()
     {
-        _book.EnterNoised(1);
+        _book.EnterNoised(1, isApproved: false);
         var own = _book.Head();
         var other = OwnerBook.Open(Folder["other.csv.book"]);
-        other.EnterNoised(1);
-        other.EnterNoised(2);
+        other.EnterNoised(1, isApproved: false);
+        other.EnterNoised(2, isApproved: false);
 
         Assert.Null(_book.RefusalAfter(own with { Entries = 9 }));
         Assert.Null(_book.RefusalAfter(own with { Mark = own.Mark + 1 }));
         Assert.Null(_book.RefusalAfter(other.Head()));
         Assert.Null(_book.RefusalAfter(new BookHead(new byte[BookHead.BookBytes], 5, 6, new byte[BookHead.SignatureBytes])));
-        _book.EnterNoised(2);
+        _book.EnterNoised(2, isApproved: false);
     }
 }

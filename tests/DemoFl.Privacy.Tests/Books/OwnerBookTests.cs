@@ -111,13 +111,13 @@ public sealed class OwnerBookTests : FolderTests
     {
         for (int i = 0; i < OwnerBook.MostNoised; i++)
         {
-            OwnerBook.Open(Path).EnterNoised((ulong)i);
+            OwnerBook.Open(Path).EnterNoised((ulong)i, isApproved: false);
         }
 
-        OwnerBook.Open(Path).EnterNoised(7);
+        OwnerBook.Open(Path).EnterNoised(7, isApproved: false);
         Assert.Contains(
             "average out",
-            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Path).EnterNoised(OwnerBook.MostNoised)).Message,
+            Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Path).EnterNoised(OwnerBook.MostNoised, isApproved: false)).Message,
             StringComparison.Ordinal
         );
     }
@@ -158,7 +158,7 @@ public sealed class OwnerBookTests : FolderTests
             // The trailer has two lists, and for each column a checksum of two numbers and two counts.
             byte[] content = File.ReadAllBytes(Path)[..^(32 + 2 + (2 * (16 + 8)))];
             File.WriteAllBytes(Path, [.. content, .. System.Security.Cryptography.SHA256.HashData(content)]);
-            Assert.Equal([false], OwnerBook.Open(Path).Admit([ExactBins.Of("age", Version("age"), [30, 50])], records: true));
+            Assert.Equal([false], OwnerBook.Open(Path).Admit([ExactBins.Of("age", Version("age"), [30, 50])]));
         }
 
         _table["age"] = [.. _table["age"], .. Enumerable.Repeat(blank, 30), 101, 102, 103];

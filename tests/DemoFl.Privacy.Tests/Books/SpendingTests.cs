@@ -88,7 +88,7 @@ public sealed class SpendingTests : FolderTests
         byte[] file = File.ReadAllBytes(Path);
         byte[] content = [.. "demofl book 2\n"u8, .. file[14..^(32 + 2 + 3)], 0, 0];
         File.WriteAllBytes(Path, [.. content, .. System.Security.Cryptography.SHA256.HashData(content)]);
-        OwnerBook.Open(Path).EnterNoised(8);
+        OwnerBook.Open(Path).EnterNoised(8, isApproved: false);
 
         Assert.Equal("demofl book 3\n", Encoding.ASCII.GetString(File.ReadAllBytes(Path)[..14]));
         Assert.Equal(epsilon, OwnerBook.Open(Path).Loss().EpsilonAt(Cap.Delta));

@@ -4,7 +4,9 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 public class ReorganisationTests
 {
     public static IEnumerable<object[]> BeforeAnySum =>
-        new TheoryData<RoundStage>(RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
+        new TheoryData<RoundStage>(
+            RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing
+        );
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]

@@ -5,7 +5,8 @@ public class ResealingTests
 {
     public static IEnumerable<object[]> BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
-    public static IEnumerable<object[]> AfterTheUploads => new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
+    public static IEnumerable<object[]> AfterTheUploads =>
+        new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
 
     [Theory]
     [MemberData(nameof(AfterTheUploads))]

@@ -35,8 +35,8 @@ public class CanonicalEncodingTests
     public void KeyAnswer_AnyFieldAltered_ChangesStatementAndTranscript()
     {
         AssertAllDiffer(Known.Answer, a => a.Statement(), atLeast: 67);
-        AssertAllDiffer(Known.Answer, a => KeyAnswer.Transcript(Known.Offer, a).ToArray(), atLeast: 67);
-        AssertAllDiffer(Known.Offer, o => KeyAnswer.Transcript(o, Known.Answer).ToArray(), atLeast: 39);
+        AssertAllDiffer(Known.Answer, a => KeyAnswer.Transcript(Known.Offer.Statement(), a.Statement()).ToArray(), atLeast: 67);
+        AssertAllDiffer(Known.Offer, o => KeyAnswer.Transcript(o.Statement(), Known.Answer.Statement()).ToArray(), atLeast: 39);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public class KnownAnswerTests
     public void KeyAnswer_KnownValue_HasTheKnownBytesAndTranscript()
     {
         AssertBytes("answer", Known.Answer.Statement());
-        Assert.Equal(Vectors["transcript_hash"], KeyAnswer.Transcript(Known.Offer, Known.Answer).ToString());
+        Assert.Equal(Vectors["transcript_hash"], KeyAnswer.Transcript(Known.Offer.Statement(), Known.Answer.Statement()).ToString());
     }
 
     [Fact]

@@ -119,8 +119,8 @@ public sealed class ServerMembersTests : FolderTests
         var first = SignedRoster.Sign(new RosterContent("cardio", Roster.Empty.With(new RosterEntry("alice", alice.PublicKey))), Organiser);
         var settings = TestServer.Settings(Folder.Path, key) with
         {
-            Certificate = served,
-            ClientAuthority = new FederationTrust(authority),
+            Chain = new(served),
+            ClientAuthority = new FederationTrust([authority]),
             Trust = new RosterTrust(new RosterStore(first)),
         };
         await using var listener = await Listener.StartAsync(settings, Folder["audit.jsonl"], _ => { }, TimeProvider.System);

@@ -141,7 +141,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
 
     private sealed class Lines(TestService service, TextWriter events) : IRunObserver
     {
-        public void On(CoordinatorEvent happened) => service.Write(events, EventJson.Of(happened)?.Kind ?? "other");
+        public void On(CoordinatorEvent happened) => service.Write(events, RunLine.Of(happened)?.Kind ?? "other");
 
         public void On(RoundReport report) { }
     }

@@ -128,7 +128,7 @@ public sealed class ConnectionLimitTests : FolderTests
 
         // Kestrel ends the handshake by the system's clock.
         await using var server = await TestServer.StartAsync(
-            Folder.Path, change: s => s with { Certificate = TestTls.Certificate, Limits = limits }, clock: TimeProvider.System);
+            Folder.Path, change: s => s with { Chain = new(TestTls.Certificate), Limits = limits }, clock: TimeProvider.System);
         await using var alice = await Bystander.JoinAsync(server);
         await using var connection = await RawConnection.ConnectAsync(Plain(server), reads: false);
 
@@ -161,5 +161,5 @@ public sealed class ConnectionLimitTests : FolderTests
     }
 
     private Task<TestServer> StartAsync(HostLimits limits, bool tls = false) => TestServer.StartAsync(
-        Folder.Path, change: s => s with { Limits = limits, Certificate = tls ? TestTls.Certificate : null }, clock: _clock);
+        Folder.Path, change: s => s with { Limits = limits, Chain = tls ? new(TestTls.Certificate) : null }, clock: _clock);
 }

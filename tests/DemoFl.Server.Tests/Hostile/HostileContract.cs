@@ -31,7 +31,9 @@ public abstract class HostileContract(bool useTls) : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         Server = await TestServer.StartAsync(
-            _folder.Path, change: s => s with { Certificate = useTls ? TestTls.Certificate : null, HttpPort = 0, Limits = Limits }, clock: Clock);
+            _folder.Path,
+            change: s => s with { Chain = useTls ? new(TestTls.Certificate) : null, HttpPort = 0, Limits = Limits },
+            clock: Clock);
         Alice = await Bystander.JoinAsync(Server);
         _bytesBefore = GC.GetTotalMemory(forceFullCollection: true);
     }

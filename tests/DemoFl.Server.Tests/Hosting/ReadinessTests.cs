@@ -78,7 +78,7 @@ public sealed class ReadinessTests : FolderTests
         using var key = IdentityKey.Create();
         using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(1), now);
         using var certificate = FederationAuthority.IssueServer(authority, ["127.0.0.1"], TimeSpan.FromMinutes(1), now);
-        var settings = TestServer.Settings(Folder.Path, key) with { Certificate = certificate };
+        var settings = TestServer.Settings(Folder.Path, key) with { Chain = new(certificate) };
         await using var listener = await Listener.StartAsync(settings, Folder["audit.jsonl"], _ => { }, clock);
         Assert.True(listener.Readiness.IsReady);
 

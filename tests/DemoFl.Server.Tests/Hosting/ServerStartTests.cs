@@ -100,7 +100,7 @@ public sealed class ServerStartTests : IDisposable
             VectorMemoryBudget = -1,
         };
         var refused = await Assert.ThrowsAsync<ArgumentException>(() => Server.StartAsync(settings, Some.Job(), new RunLog(), _ => { }));
-        foreach (string expected in new[] { "say Insecure", "Port is -1", "HttpPort is 65536", "-1 bytes" })
+        foreach (string expected in new[] { "say --insecure", "--port is -1", "--http-port is 65536", "-1 bytes" })
         {
             Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
         }

@@ -22,7 +22,7 @@ public sealed class JobStoreTests : FolderTests
         Assert.Equal("runs", (await again.NextAsync(stop)).Name);
         await again.LeaveAsync(2, JobState.Failed, Ended(""), Now);
         Assert.Equal("waits", (await again.NextAsync(stop)).Name);
-        Assert.Equal(4u, (await again.AddAsync("new", new Dictionary<string, string>(), Now)).Number);
+        Assert.Equal(4u, (await again.AddAsync(new V1.JobEntry { Name = "new" }, source: null, Now)).Number);
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class JobStoreTests : FolderTests
     {
         foreach (string name in names)
         {
-            await store.AddAsync(name, new Dictionary<string, string> { ["rounds"] = "2" }, Now);
+            await store.AddAsync(new V1.JobEntry { Name = name, Settings = { ["rounds"] = "2" } }, source: null, Now);
         }
     }
 }

@@ -15,7 +15,7 @@ public sealed class JobsServiceTests : FolderTests
     public async Task Follow_JobInWhichNothingHappens_SendsKeepAlives()
     {
         var store = JobStore.Open(Folder.Path);
-        uint number = (await store.AddAsync("job", new Dictionary<string, string>(), _clock.GetUtcNow())).Number;
+        uint number = (await store.AddAsync(new V1.JobEntry { Name = "job" }, source: null, _clock.GetUtcNow())).Number;
         using var keepAlives = new KeepAlives(_clock);
         using var hangUp = new CancellationTokenSource();
         var lines = new FakeResponses<JobEventLine>();

@@ -15,7 +15,7 @@ public sealed class JobsViewTests : FolderTests
         var view = new JobsView(store, _ => (3, 9));
         foreach (string name in new[] { "done", "runs", "waits" })
         {
-            await store.AddAsync(name, Settings, Now);
+            await store.AddAsync(new V1.JobEntry { Name = name, Settings = { Settings } }, source: null, Now);
         }
 
         using var stop = new CancellationTokenSource();
@@ -43,8 +43,8 @@ public sealed class JobsViewTests : FolderTests
     {
         var store = JobStore.Open(Folder.Path);
         var view = new JobsView(store, _ => null);
-        await store.AddAsync("first", Settings, Now);
-        await store.AddAsync("second", Settings, Now);
+        await store.AddAsync(new V1.JobEntry { Name = "first", Settings = { Settings } }, source: null, Now);
+        await store.AddAsync(new V1.JobEntry { Name = "second", Settings = { Settings } }, source: null, Now);
         long seen = view.LastChange;
         Assert.Empty(view.Since(seen).Rows);
         await store.StopAsync(2, Now);
@@ -57,11 +57,11 @@ public sealed class JobsViewTests : FolderTests
         var store = JobStore.Open(Folder.Path);
         for (uint number = 1; number <= JobsView.MaxOver + 2; number++)
         {
-            await store.AddAsync("job", Settings, Now);
+            await store.AddAsync(new V1.JobEntry { Name = "job", Settings = { Settings } }, source: null, Now);
             await store.StopAsync(number, Now);
         }
 
-        await store.AddAsync("waits", Settings, Now);
+        await store.AddAsync(new V1.JobEntry { Name = "waits", Settings = { Settings } }, source: null, Now);
         Assert.Equal(
             Enumerable.Range(3, JobsView.MaxOver + 1).Select(n => (uint)n),
             new JobsView(store, _ => null).Since(0).Rows.Select(r => r.Number)

@@ -67,7 +67,7 @@ public sealed class PagePrivacyTests : FolderTests
             {
                 HttpPort = 0,
                 HttpTls = true,
-                Certificate = TestTls.Certificate,
+                Chain = new(TestTls.Certificate),
                 ClientKeys = new PinnedKeys([]),
             }
         );

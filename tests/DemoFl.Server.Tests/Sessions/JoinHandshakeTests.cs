@@ -114,8 +114,10 @@ public sealed class JoinHandshakeTests : IDisposable
     [Fact]
     public async Task AdmitAsync_WithTokens_AdmitsEachForOneNode()
     {
+        using var folder = new TemporaryFolder();
         string token = JoinTokens.Generate();
-        var settings = Settings() with { Tokens = JoinTokens.Parse(JoinTokens.HashOf(token)) };
+        JoinTokens.Append(folder["tokens"], token);
+        var settings = Settings() with { Tokens = JoinTokens.Load(folder["tokens"]) };
         await RefusedAsync(StatusCode.PermissionDenied, "TOKEN_REFUSED", "token", () => JoinAsync(settings, Request(_alice, "alice"), _alice));
         await RefusedAsync(
             StatusCode.PermissionDenied, "TOKEN_REFUSED", "token", () => JoinAsync(settings, Request(_alice, "alice", JoinTokens.Generate()), _alice));
@@ -127,8 +129,10 @@ public sealed class JoinHandshakeTests : IDisposable
     [Fact]
     public async Task AdmitAsync_WithoutAProof_SpendsNoTokenAndPinsNoName()
     {
+        using var folder = new TemporaryFolder();
         string token = JoinTokens.Generate();
-        var settings = Settings() with { Tokens = JoinTokens.Parse(JoinTokens.HashOf(token)) };
+        JoinTokens.Append(folder["tokens"], token);
+        var settings = Settings() with { Tokens = JoinTokens.Load(folder["tokens"]) };
         await RefusedAsync(StatusCode.Unauthenticated, "PROOF_INVALID", "", () => JoinAsync(settings, Request(_alice, "alice", token), _bob));
 
         Assert.Empty(((FirstUseTrust)settings.Trust).Pins.Entries);

@@ -32,7 +32,7 @@ public sealed class CertificateWatchTests : IDisposable
 
         var renewed = Write(days: 200);
         Look();
-        Assert.Equal(renewed.Thumbprint, watch.Current.Certificate.Thumbprint);
+        Assert.Equal(renewed.Thumbprint, watch.Current.Own.Certificate.Thumbprint);
         Assert.NotEqual(before.Binding, watch.Current.Binding);
         Assert.Equal([new CertificateNews.Renewed(renewed.NotAfter)], _news);
     }
@@ -69,7 +69,7 @@ public sealed class CertificateWatchTests : IDisposable
 
         File.WriteAllText(_files.Key, newKey);
         Look();
-        Assert.Equal(renewed.Thumbprint, watch.Current.Certificate.Thumbprint);
+        Assert.Equal(renewed.Thumbprint, watch.Current.Own.Certificate.Thumbprint);
         Assert.Equal([new CertificateNews.Renewed(renewed.NotAfter)], _news);
     }
 

@@ -34,8 +34,13 @@ internal sealed class Scenario
     private PartyInput Encode(int party)
     {
         var vector = new RingVector(Encoding.Ring, Deltas[party].Length);
-        var result = FixedPoint.Encode(
-            Deltas[party], Encoding.Weight(SampleCounts[party]), Encoding, new RecordedRounding(Roundings[party]), vector);
+        var result = FixedPoint.EncodeDelta(
+            new float[Deltas[party].Length],
+            Deltas[party],
+            Encoding.Weight(SampleCounts[party]),
+            Encoding,
+            new RecordedRounding(Roundings[party]),
+            vector);
         var lanes = new Lanes(
             Encoding.CappedSampleCount(SampleCounts[party]), (ulong)result.ClippedCount, 0.5 * party, (ulong)party, (ulong)party + 1);
         return new PartyInput(vector, lanes.ToVector());

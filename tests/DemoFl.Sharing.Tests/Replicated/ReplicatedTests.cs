@@ -14,14 +14,13 @@ public sealed class ReplicatedTests
     {
         foreach (var (a, b) in Some.Zip(Enumerable.Reverse(Some)))
         {
-            Assert.Equal(InRing(a.ToBigInteger() + b.ToBigInteger()), (a + b).ToBigInteger());
-            Assert.Equal(InRing(a.ToBigInteger() - b.ToBigInteger()), (a - b).ToBigInteger());
-            Assert.Equal(InRing(a.ToBigInteger() * b.ToBigInteger()), (a * b).ToBigInteger());
-            Assert.Equal(InRing(a.ToBigInteger() << 17), (a << 17).ToBigInteger());
-            Assert.Equal(a.ToBigInteger().Sign < 0, a.IsNegative);
-        }
+            Assert.Equal(InRing(Signed(a) + Signed(b)), Signed(a + b));
+            Assert.Equal(InRing(Signed(a) - Signed(b)), Signed(a - b));
+            Assert.Equal(InRing(Signed(a) * Signed(b)), Signed(a * b));
+            Assert.Equal(InRing(Signed(a) << 17), Signed(a << 17));
+            }
 
-        Assert.Equal([-5, long.MinValue, 7], new Int192[] { -5, long.MinValue, 7 }.Select(x => (long)x.ToBigInteger()));
+        Assert.Equal([-5, long.MinValue, 7], new Int192[] { -5, long.MinValue, 7 }.Select(x => (long)Signed(x)));
     }
 
     [Fact]
@@ -67,8 +66,8 @@ public sealed class ReplicatedTests
             })
         )
         {
-            Assert.Equal(wide.Select(x => (Int192)(x.IsNegative ? 1 : 0)), signs.Wide);
-            Assert.Equal(narrow.Select(x => (Int192)(x.IsNegative ? 1 : 0)), signs.Narrow);
+            Assert.Equal(wide.Select(x => (Int192)(Signed(x) < 0 ? 1 : 0)), signs.Wide);
+            Assert.Equal(narrow.Select(x => (Int192)(Signed(x) < 0 ? 1 : 0)), signs.Narrow);
         }
     }
 
@@ -192,4 +191,6 @@ public sealed class ReplicatedTests
         var rest = ((value % size) + size) % size;
         return rest >= size / 2 ? rest - size : rest;
     }
+
+    private static BigInteger Signed(Int192 x) => (new BigInteger((long)x.High) << 128) + (new BigInteger(x.Middle) << 64) + x.Low;
 }

@@ -59,7 +59,7 @@ public sealed class SchemaExtensionTests : FolderTests
     {
         var extension = Extend("ward,rooms,cholesterol,sick", 60, _ => $"{row}");
         Assert.Empty(extension.Changes);
-        Assert.StartsWith("This table does not fit yet", Assert.Single(extension.Notes), StringComparison.Ordinal);
+        Assert.StartsWith("This table does not fit yet", Assert.Single(extension.Diagnostics).Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,6 +20,9 @@ internal sealed class Federation : RunningServer
 
     public IReadOnlyList<Member> Members => _members;
 
+    /// <summary>The CA of the server's certificate for the nodes that join from now on; null for the machine's own store.</summary>
+    public System.Security.Cryptography.X509Certificates.X509Certificate2? TlsAuthority { get; set; }
+
     /// <summary>Allows out-of-role entries in the audit log. Otherwise their absence is asserted at the end.</summary>
     public bool HasIntruder { get; set; }
 
@@ -103,7 +106,7 @@ internal sealed class Federation : RunningServer
             // A node that retries instead of ending then fails its test.
             Patience = 2 * Timeouts.Hang,
         };
-        var member = new Member(with?.Invoke(options) ?? options, Book, clock, proxy);
+        var member = new Member(with?.Invoke(options) ?? options, Book, clock, proxy, TlsAuthority);
         _members.Add(member);
         return member;
     }

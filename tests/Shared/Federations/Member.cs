@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
@@ -14,7 +15,7 @@ internal sealed class Member : INodeObserver, IAsyncDisposable
     private readonly ServerConnection _connection;
     private readonly Node.Node _node;
 
-    public Member(NodeOptions options, LogBook log, TimeProvider? clock, ServerProxy? proxy = null)
+    public Member(NodeOptions options, LogBook log, TimeProvider? clock, ServerProxy? proxy = null, X509Certificate2? authority = null)
     {
         _key = options.Key;
         Options = options with
@@ -28,9 +29,9 @@ internal sealed class Member : INodeObserver, IAsyncDisposable
                 },
             },
         };
-        _connection = new ServerConnection(options.Server, options.TlsAuthority) { Proxy = proxy ?? ServerProxy.FromEnvironment };
+        _connection = new ServerConnection(options.Server, authority) { Proxy = proxy ?? ServerProxy.FromEnvironment };
         _node = new Node.Node(Options, _connection, this, log.CreateLogger<Node.Node>(), clock ?? PatientClock.Shared);
-        Completion = _node.RunAsync(_stop.Token);
+        Completion = RunAsync();
     }
 
     public NodeOptions Options { get; }
@@ -81,5 +82,11 @@ internal sealed class Member : INodeObserver, IAsyncDisposable
         _connection.Dispose();
         _key.Dispose();
         _stop.Dispose();
+    }
+
+    private async Task<(bool Succeeded, string Reason)> RunAsync()
+    {
+        await using var memories = new RunMemories();
+        return await _node.RunAsync(memories, _stop.Token);
     }
 }

@@ -37,7 +37,11 @@ internal sealed class HerdNode : INodeObserver, ITrainer, ILogger<Node.Node>, ID
 
     private NodeOptions Options { get; }
 
-    public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken cancellation) => new Node.Node(Options, _connection, this, this).RunAsync(cancellation);
+    public async Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken cancellation)
+    {
+        await using var memories = new RunMemories();
+        return await new Node.Node(Options, _connection, this, this).RunAsync(memories, cancellation);
+    }
 
     public void On(string node, NodeEvent happened)
     {

@@ -83,7 +83,6 @@ internal static class BenchCommand
         new PrivacySuite(),
         new MarketSuite(),
         new MarketCostSuite(),
-        new MarketCallsSuite(),
         new KeysSuite(),
         new ServersSuite(),
         new QueueSuite(),

@@ -98,6 +98,8 @@ internal static class LocalFederation
         using var key = IdentityKey.Create();
         using var connection = new ServerConnection(server, tlsAuthority: null);
         var options = NodeOf(server, name, key, trainer) with { Policy = new NodePolicy(AllowPlain: layout == Layout.Plain) };
-        await new DemoFl.Node.Node(options, connection, new Watch(), NullLogger<DemoFl.Node.Node>.Instance).RunAsync(cancellation);
+        await using var memories = new RunMemories();
+        var node = new DemoFl.Node.Node(options, connection, new Watch(), NullLogger<DemoFl.Node.Node>.Instance);
+        await node.RunAsync(memories, cancellation);
     }
 }

@@ -56,7 +56,7 @@ internal sealed class Accomplices(EvilServer server, Federation federation)
         switch (frame)
         {
             case PeerFrame.Answered { Answer.Answer: var answer } when _offers.TryGetValue(answer.OfferHash, out var offer):
-                var key = KeyAnswer.Transcript(offer, answer);
+                var key = KeyAnswer.Transcript(offer.Statement(), answer.Statement());
                 _channels[key] = (offer, new PairKeys(key, offer.FirstRound));
                 return true;
             case PeerFrame.Sealed m when _channels.TryGetValue(m.Key, out var known):

@@ -52,7 +52,7 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
         }
     }
 
-    public static InvalidDataException Invalid() => new("The study query is invalid, or of a later release.");
+    public static InvalidDataException Invalid() => new("The study query is invalid.");
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.StudyState));
 }

@@ -49,7 +49,7 @@ internal static class ModelEvaluate
             }
 
             var loss = Evaluator.Evaluate(model, checkpoint.Values, data, ct, ModelUse.Threads).Loss;
-            var metrics = model.Classes <= ClassTally.MaxClasses
+            var metrics = model.Classes <= ClassMetrics.MaxClasses
                 ? ClassMetrics.Of(model, checkpoint.Values, data, ModelUse.Threads, ct)
                 : null;
             var predicted = metrics?.Predicted ?? Evaluator.Predict(model, checkpoint.Values, data, ct, ModelUse.Threads);

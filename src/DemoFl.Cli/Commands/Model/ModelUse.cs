@@ -23,7 +23,8 @@ internal sealed class ModelUse
 
     private readonly Option<string?> _model = new("--model")
     {
-        Description = "Architecture: softmax, mlp:UNITS[,UNITS] or cnn. Default: from the checkpoint's metadata, which a model that stores its columns always uses.",
+        Description = "Architecture: softmax, mlp:UNITS[,UNITS] or cnn. Default: from the checkpoint's metadata, "
+            + "which a model that stores its columns always uses.",
     };
 
     private readonly Option<string> _split = new("--split")

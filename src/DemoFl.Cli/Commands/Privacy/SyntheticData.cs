@@ -65,8 +65,9 @@ internal sealed class SyntheticData
             return 1 - Evaluator.Evaluate(_model, trained, test, cancellation).Accuracy;
         }
 
-        var tally = (NumberTally)Evaluator.Tally(_model, trained, test, cancellation);
-        return tally.Rmse / (2 * Target.Half);
+        float[] predictions = Evaluator.PredictOutputs(_model, trained, test, cancellation);
+        var squaredErrors = predictions.Select((prediction, row) => Math.Pow(prediction - test.TargetOf(row), 2));
+        return Math.Sqrt(squaredErrors.Average()) / (2 * Target.Half);
     }
 
     /// <summary>Midpoint and half-range of the regression target. Regression always has a schema.</summary>

@@ -47,7 +47,9 @@ internal sealed class SampleSplit
     /// <summary>Whether some of the sample's values have been made missing.</summary>
     public bool HasBlanks { get; private init; }
 
-    /// <summary>A split with unlike ranges, one with missing values, and a random one with ties. There is none of a single person.</summary>
+    /// <summary>
+    /// A split with unlike ranges, one with missing values, and a random one with ties. There is none of a single person.
+    /// </summary>
     public static SampleSplit[] Of(HandedTable sample, FunctionsRequest request)
     {
         var random = new Random(1);
@@ -87,7 +89,9 @@ internal sealed class SampleSplit
             !IsOfPersons(column, sample) && !Regex.IsMatch(cohort, $@"(?<!\w){Regex.Escape(column.Name)}(?!\w)");
     }
 
-    /// <summary>Real measurements are rounded, so sites share values, which drawn fractions never do. Integers may be identifiers.</summary>
+    /// <summary>
+    /// Real measurements are rounded, so sites share values, which drawn fractions never do. Integers may be identifiers.
+    /// </summary>
     private static SampleSplit WithTies(TableValue table, int[][] persons)
     {
         var columns = table.Columns.Select(column => HasFractions(column) ? Tied(column) : column);

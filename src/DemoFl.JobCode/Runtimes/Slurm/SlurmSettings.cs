@@ -80,7 +80,9 @@ internal sealed record SlurmSettings(string Folder, string[] Program) : ISchedul
         return start;
     }
 
-    /// <summary>Whether the partition is drained or inactive, as for maintenance. Slurm then refuses a job instead of queueing it.</summary>
+    /// <summary>
+    /// Whether the partition is drained or inactive, as for maintenance. Slurm then refuses a job instead of queueing it.
+    /// </summary>
     public async Task<bool> IsPartitionClosedAsync()
     {
         // sinfo refuses these two options together.

@@ -125,7 +125,6 @@ internal sealed class MetricContributors
         {
             Shown = new(shown),
             Withheld = isMeasured ? new(all) : default,
-            HasRemarks = true,
         };
         return new NextStep.Ask(
             question with

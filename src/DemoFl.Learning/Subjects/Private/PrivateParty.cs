@@ -7,8 +7,7 @@ namespace DemoFl.Learning;
 /// <summary>Party side of <see cref="PrivateTraining"/>: sums the clipped gradients of a built-in model.</summary>
 /// <param name="model">The model architecture.</param>
 /// <param name="rows">The party's rows, raw or scaled by public bounds. No row may depend on another.</param>
-/// <param name="spending">A privacy budget to charge when the party is used outside a node; null in a node, whose gate charges.</param>
-internal sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spending = null) : IPartySubject
+internal sealed class PrivateParty(Model model, Dataset rows) : IPartySubject
 {
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
@@ -38,7 +37,6 @@ internal sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spen
     }
 
     /// <inheritdoc/>
-    /// <exception cref="NoAnswerException">The dataset's privacy budget is exhausted.</exception>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
         var bytes = await content.BytesAsync(cancellation);
@@ -48,23 +46,9 @@ internal sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spen
             new PrivateRounds(model, order.Noise!).AddTo(order.Round, MemoryMarshal.Cast<byte, float>(bytes.Span), rows, sum, cancellation);
             return sum;
         });
-        return new ExactAnswer(answer) { Book = Spend(order) };
+        return new ExactAnswer(answer);
     }
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
-
-    /// <summary>Accounts for one leader's noise only, because the server and all other leaders may collude.</summary>
-    private OwnerBook? Spend(RoundOrder order)
-    {
-        if (spending is null)
-        {
-            return null;
-        }
-
-        var book = OwnerBook.Open(spending.Book);
-        var ahead = GaussianRounds.Cost(order.Noise!, order.Noise!.Rounds - (long)order.Round.Value);
-        ExactGroup.Enter(() => book.Spend(GaussianRounds.Cost(order.Noise, 1), spending.Cap, ahead));
-        return book;
-    }
 }

@@ -10,7 +10,8 @@ namespace DemoFl.Learning;
 /// </summary>
 internal sealed class FederatedMetrics(Objective objective)
 {
-    private const double One = 1 << MeasureTally.FractionBits;
+    /// <summary>Sums of fractions are kept in units of 2^-24.</summary>
+    private const double One = 1 << 24;
 
     /// <summary>
     /// Row count, log loss, correct predictions, row-weighted local AUC, the AUC's row count, and the predicted and observed totals of the

@@ -1,5 +1,4 @@
 using DemoFl.Protocol;
-using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
 
@@ -35,7 +34,7 @@ internal static class ClippingReport
         long[] counts = [];
         if (totals.Clipped != 0 && layout is not null)
         {
-            counts = spec.Details is not null ? lanes.ClippedByTensor.ToArray() : Saturated(spec, sum, layout);
+            counts = lanes.ClippedByTensor.ToArray();
         }
 
         var mostClippedFirst = counts.Index().Where(c => c.Item > 0).OrderByDescending(c => c.Item);
@@ -59,25 +58,5 @@ internal static class ClippingReport
         var clipped = clipping.Tensors.ToDictionary();
         return clipping.Values <= allowed * spec.Length
             && layout.Tensors.All(t => clipped.GetValueOrDefault(t.Name) <= 2 * allowed * Math.Max(t.Length, MinTensorLength));
-    }
-
-    /// <summary>A round without details has only a total. A sum at its extreme still shows a value that every party clipped.</summary>
-    private static long[] Saturated(RoundSpec spec, RoundSum sum, ParameterLayout layout)
-    {
-        if (spec.Encoding.IsRotated || sum.Vector is not RingVector vector)
-        {
-            return [];
-        }
-
-        long extreme = sum.Parties * WeightedMean.ClippedEncoding(spec).MaxUnits;
-        long[] clipped = new long[layout.Tensors.Count];
-        for (int t = 0; t < clipped.Length; t++)
-        {
-            var indices = Enumerable.Range(layout.OffsetOf(t), layout.Tensors[t].Length);
-            long saturated = indices.LongCount(i => vector.SignedAt(i) == extreme || vector.SignedAt(i) == -extreme);
-            clipped[t] = sum.Parties * saturated;
-        }
-
-        return clipped;
     }
 }

@@ -73,7 +73,7 @@ internal sealed class LocalParty
             int own = party._model.Layout.Length;
             return own == dimension
                 ? (party, null)
-                : (null, $"the model '{model}' has {own} parameters here and {dimension} at the server; run the same release on both");
+                : (null, $"the model '{model}' has {own} parameters here and {dimension} at the server; run one version on both");
         }
         catch (Exception e) when (e is FormatException or ArgumentException)
         {
@@ -82,7 +82,7 @@ internal sealed class LocalParty
     }
 
     /// <summary>Creates the party side of differentially private training.</summary>
-    public PrivateParty Private(SpendingRule? spending) => new(_model, _examples, spending);
+    public PrivateParty Private() => new(_model, _examples);
 
     /// <summary>Runs the round's stage, updating the parameters in place.</summary>
     /// <param name="parameters">W_t on entry, W_i on return.</param>

@@ -31,9 +31,7 @@ internal sealed partial class TrainingLanes
     public long CountedParties => Read(CountedMark);
 
     /// <summary>How the parties have measured. It shares counters with the loss and the accuracy, and is erased with them.</summary>
-    public FigureRemarks Remarks => HasRemarks ? new(Read(UntrainedMark), Read(PercentMark), Read(FractionMark)) : default;
-
-    private bool HasRemarks => spec.Details?.Contributors is { HasRemarks: true };
+    public FigureRemarks Remarks => new(Read(UntrainedMark), Read(PercentMark), Read(FractionMark));
 
     private Bits UntrainedMark => new(InValidation, WordBits - MarkBits);
 
@@ -61,13 +59,9 @@ internal sealed partial class TrainingLanes
     public void EraseMarks()
     {
         Clear(CountedMark);
-        if (HasRemarks)
-        {
-            Clear(UntrainedMark);
-            Clear(PercentMark);
-            Clear(FractionMark);
-        }
-
+        Clear(UntrainedMark);
+        Clear(PercentMark);
+        Clear(FractionMark);
         for (int figure = 0; figure < Figures; figure++)
         {
             Clear(MarkOf(figure));
@@ -110,7 +104,7 @@ internal sealed partial class TrainingLanes
 
         EraseMarks();
         Add(CountedMark, 1);
-        if (HasRemarks && result.Evaluated > 0)
+        if (result.Evaluated > 0)
         {
             bool isPercent = result.AccuracyUnit == AccuracyUnit.Percent;
             Add(UntrainedMark, result.HasUntrainedLocal ? 1 : 0);

@@ -9,42 +9,6 @@ public sealed class PrivatePartyTests : InMemoryFolderTests
     private static readonly Model Model = Learning.Models.Parse("softmax", new InputShape(1, 1, 2), 2);
     private static readonly Dataset Rows = new(Model.Input, 2, [1, 2, 3, 4], [0, 1]);
 
-    private string Book => Folder["patients.csv.book"];
-
-    /// <summary>Every answer is charged, even in an aborted round, and a job that would exceed the budget is refused up front.</summary>
-    [Fact]
-    public async Task Answer_EachTime_IsInTheBookBeforeItLeaves()
-    {
-        var cap = new PrivacyBudget(1, 1e-5);
-        var terms = TermsOf(cap, rounds: 3);
-        var party = new PrivateParty(Model, Rows, new SpendingRule(Book, cap));
-        for (ulong round = 1; round <= 3; round++)
-        {
-            var answer = await party.AnswerAsync(OrderOf(terms, round), new Content(), CancellationToken.None);
-            Assert.NotNull(answer.Book);
-            Assert.Equal(
-                PrivacyLoss.Of(PrivacySpending.Gaussian((double)terms.Deviation / ClippedSum.MostChange, (long)round)).EpsilonAt(1e-5),
-                OwnerBook.Open(Book).Loss().EpsilonAt(1e-5),
-                6
-            );
-        }
-
-        var refusal = await Assert.ThrowsAsync<NoAnswerException>(() =>
-            party.AnswerAsync(OrderOf(terms, 1), new Content(), CancellationToken.None)
-        );
-        Assert.Contains("has spent an epsilon of 1 of its lifetime privacy budget of 1,", refusal.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Answer_OfLessNoiseThanTheOwnerWants_IsRefusedInTheFirstRound()
-    {
-        var party = new PrivateParty(Model, Rows, new SpendingRule(Book, new PrivacyBudget(1, 1e-5)));
-        await Assert.ThrowsAsync<NoAnswerException>(() =>
-            party.AnswerAsync(OrderOf(TermsOf(new PrivacyBudget(1.1, 1e-5), 40), 1), new Content(), CancellationToken.None)
-        );
-        Assert.Equal(0, OwnerBook.Open(Book).Loss().EpsilonAt(1e-5));
-    }
-
     /// <summary>The counters stay zero, because they would be revealed without noise.</summary>
     [Fact]
     public async Task Answer_Written_HasZeroCounters()

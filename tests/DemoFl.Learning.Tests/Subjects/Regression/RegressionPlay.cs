@@ -57,10 +57,8 @@ internal sealed class RegressionPlay(TemporaryFolder folder)
         {
             if (run.Next(state) is NextStep.End end)
             {
-                return (
-                    end.Succeeded ? DemoFl.Learning.Regression.Read(folder.Write("last.state", state.Content.ToArray())) : null,
-                    end.Reason
-                );
+                var findings = end.Succeeded ? StudyReplay.Run(StudyState.In(state.Content)).Findings : null;
+                return ((findings as RegressionFindings)?.Model, end.Reason);
             }
 
             var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;

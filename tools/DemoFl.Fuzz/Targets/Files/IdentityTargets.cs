@@ -21,8 +21,9 @@ internal static class IdentityTargets
         "tokens", InputForm.Text,
         [Encoding.UTF8.GetBytes($"# for alice\n{JoinTokens.HashOf("demofl-join-a")}\n{JoinTokens.HashOf("demofl-join-b")}\n"), []], path =>
         {
+            File.Delete(path + ".redeemed");
             var tokens = JoinTokens.Load(path);
-            return $"{tokens.Admits("demofl-join-a", DateTimeOffset.UnixEpoch)} {tokens.Admits("demofl-join-b", DateTimeOffset.UnixEpoch)}";
+            return $"{Redeem(tokens, "demofl-join-a")} {Redeem(tokens, "demofl-join-b")}";
         }, [JoinTokens.HashOf("demofl-join-a"), "#"]);
 
     public static Target RedeemedTokens() => new IdentityFileTarget(
@@ -31,7 +32,7 @@ internal static class IdentityTargets
             string tokens = path + ".tokens";
             File.WriteAllText(tokens, JoinTokens.HashOf("demofl-join-a"));
             File.Move(path, tokens + ".redeemed", overwrite: true);
-            return $"{JoinTokens.Load(tokens).Admits("demofl-join-a", DateTimeOffset.UnixEpoch)}";
+            return $"{Redeem(JoinTokens.Load(tokens), "demofl-join-a")}";
         }, [JoinTokens.HashOf("demofl-join-a"), "#"]);
 
     public static Target CertificateFile() => new IdentityFileTarget(
@@ -53,7 +54,8 @@ internal static class IdentityTargets
         }, ["-----BEGIN PRIVATE KEY-----", "-----END PRIVATE KEY-----", "-----BEGIN EC PRIVATE KEY-----", FixedIdentities.OtherKeyPem, "=", "AAAA"]);
 
     /// <summary>A certificate as a node shows it at the join: judged, never thrown at, and never trusted when anything in it is changed.</summary>
-    public static Target ShownCertificate() => new CertificateClaimTarget(new FederationTrust(FixedIdentities.Authority), FixedIdentities.Node.RawData, FixedIdentities.Now);
+    public static Target ShownCertificate() =>
+        new CertificateClaimTarget(new FederationTrust([FixedIdentities.Authority]), FixedIdentities.Node.RawData, FixedIdentities.Now);
 
     private static string RosterOf(string who) => $"{who} {Convert.ToBase64String(FixedIdentities.PublicKey.Span)} # a comment\n";
 
@@ -76,4 +78,7 @@ internal static class IdentityTargets
 
         public override bool IsRefusal(Exception e) => e is IdentityFileException;
     }
+
+    private static bool Redeem(JoinTokens tokens, string token) =>
+        tokens.Redeem(token, new byte[IdentityPublicKey.IdSize], DateTimeOffset.UnixEpoch);
 }

@@ -20,7 +20,9 @@ internal sealed class NodeMachineTarget() : Target("node-machine", InputForm.Pro
     {
         ServerMessage[] messages =
         [
-            .. Framing.Split(input).Select(m => ServerFrames.FromWire(Messages.Parse(ServerFrame.Parser, m), Samples.Run, (_, _, _) => true)),
+            .. Framing.Split(input).Select(
+                m => ServerFrames.FromWire(Messages.Parse(ServerFrame.Parser, m), Samples.Run, [], (_, _, _) => true)
+            ),
         ];
         return $"{Run(0, messages)} {Run(Samples.Leaders, messages)}";
     }

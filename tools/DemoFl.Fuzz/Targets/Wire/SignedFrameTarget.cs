@@ -23,7 +23,7 @@ internal sealed class SignedFrameTarget : Target
 
     public override string Read(byte[] input)
     {
-        var message = ServerFrames.FromWire(Messages.Parse(V1.ServerFrame.Parser, input), Samples.Run, Verify);
+        var message = ServerFrames.FromWire(Messages.Parse(V1.ServerFrame.Parser, input), Samples.Run, [], Verify);
         return message.GetType().Name;
     }
 

@@ -8,7 +8,7 @@ internal static class WireTargets
 {
     public static Target ServerFrames() => new MessageTarget<V1.ServerFrame>(
         "server-frames", V1.ServerFrame.Parser, () => Samples.ServerMessages().Select(m => Wire.ServerFrames.ToWire(m, Samples.Run, Unsigned)),
-        frame => Wire.ServerFrames.ToWire(Wire.ServerFrames.FromWire(frame, Samples.Run, (_, _, _) => true), Samples.Run, Unsigned));
+        frame => Wire.ServerFrames.ToWire(Wire.ServerFrames.FromWire(frame, Samples.Run, [], (_, _, _) => true), Samples.Run, Unsigned));
 
     public static Target NodeFrames() => new MessageTarget<V1.NodeFrame>(
         "node-frames", V1.NodeFrame.Parser, () => Samples.NodeMessages().Select(Wire.NodeFrames.ToWire),

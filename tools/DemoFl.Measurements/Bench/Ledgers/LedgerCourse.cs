@@ -40,7 +40,7 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
     public double Error() => 100 * Model().ErrorOn(Data.Test);
 
     /// <summary>The model after the last block.</summary>
-    public LinearModel Model()
+    public DenseNetwork Model()
     {
         IdentityKey[] keys = [.. Enumerable.Range(0, Holders).Select(_ => IdentityKey.Create())];
         var terms = new LedgerTerms
@@ -59,7 +59,7 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
         Holder[] holders = [.. keys.Select(HolderOf)];
         var state = HasVotes ? RunWithVotes(terms, holders) : RunWithoutVotes(terms, holders);
         Array.ForEach(keys, key => key.Dispose());
-        return state.Model;
+        return state.Network;
 
         Holder HolderOf(IdentityKey key, int index)
         {
@@ -70,7 +70,7 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
 
     private LedgerState RunWithVotes(LedgerTerms terms, Holder[] holders)
     {
-        var run = LocalLedger.RunAsync(LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None);
+        var run = LocalLedger.RunAsync(stop: null, LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None);
         return run.GetAwaiter().GetResult();
     }
 

@@ -73,7 +73,7 @@ internal sealed class LedgerSizeSuite : ISuite
         }
 
         var clock = new BlockClock(ledger);
-        await LocalLedger.RunAsync(ledger.Begin(terms), all, blocks, clock, CancellationToken.None);
+        await LocalLedger.RunAsync(stop: null, ledger.Begin(terms), all, blocks, clock, CancellationToken.None);
         Array.ForEach(keys, key => key.Dispose());
         return clock.Blocks;
     }

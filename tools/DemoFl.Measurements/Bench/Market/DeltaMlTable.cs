@@ -71,15 +71,14 @@ internal static class DeltaMlTable
         var order = new RegressionOrder(columns, Steps, StepLength, RowSize: 1.2, LabelSize: 256);
         RegressionOwner TrainerOf(PreparedRows owner) => new(key.Public, order, owner.Rows, owner.Labels, owner.Rows.Count / all);
         RegressionOwner[] trainers = [.. owners[..Trainers].Select(TrainerOf)];
-        var buyer = new RegressionBuyer(key, order);
-        var model = buyer.Start(new double[columns]);
+        var model = FirstModel.Of(key, new double[columns]);
         for (int step = 0; step < Steps; step++)
         {
             var last = model;
             model = SealedModel.Add(key.Public, [.. trainers.Select(t => t.Answer(last))]);
         }
 
-        return ErrorOf(buyer.Open(model), owners);
+        return ErrorOf(model.Open(key), owners);
     }
 
     private static (double[] Row, double Label)[] ExamplesOf(PreparedRows[] owners) =>

@@ -28,8 +28,7 @@ internal static class EncryptedSteps
         ];
         var answers = new SealedModel[owners];
         long begin = Stopwatch.GetTimestamp();
-        var buyer = new RegressionBuyer(key, order);
-        SealedModel model = buyer.Start(new double[columns]),
+        SealedModel model = FirstModel.Of(key, new double[columns]),
             before = model;
         for (int step = 0; step < steps; step++)
         {

@@ -70,7 +70,9 @@ internal sealed class NodesRole : IWorkerRole
         try
         {
             await door.WaitAsync(cancellation);
-            await new Node.Node(options, _connections[index / crowd.PerConnection], new Watch(), NullLogger<Node.Node>.Instance).RunAsync(cancellation);
+            await using var memories = new Node.RunMemories();
+            var node = new Node.Node(options, _connections[index / crowd.PerConnection], new Watch(), NullLogger<Node.Node>.Instance);
+            await node.RunAsync(memories, cancellation);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

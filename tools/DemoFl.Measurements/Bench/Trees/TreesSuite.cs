@@ -100,14 +100,18 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
     /// <summary>The area under the ROC curve of a binary model on a table.</summary>
     public static double AreaOf(BoostedTrees model, PartyTable table)
     {
-        var examples = table.Targets.Select((target, row) => (LogProbabilities(row), target));
-        return ((ClassTally)MeasureTally.Of(2, examples)).Auc;
-
-        ReadOnlyMemory<float> LogProbabilities(int row)
+        var byScore = table.Targets.Index().GroupBy(row => model.Predict(table.Values[row.Index])[1], row => row.Item);
+        double below = 0;
+        double rankSum = 0;
+        foreach (var tied in byScore.OrderBy(tied => tied.Key))
         {
-            var probabilities = model.Predict(table.Values[row]);
-            return probabilities.Select(p => MathF.Log(p)).ToArray();
+            int count = tied.Count();
+            rankSum += tied.Sum() * (below + ((count + 1) / 2.0));
+            below += count;
         }
+
+        double positives = table.Targets.Count(target => target == 1);
+        return ClassMetrics.AucOf(rankSum, positives, below - positives);
     }
 
     private static Trial[] Measure(TableTask task, PartyTable table, PartyTable fresh, int threads, int seeds)

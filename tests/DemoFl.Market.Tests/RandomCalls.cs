@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace DemoFl.Market;
+namespace DemoFl.Market.Tests;
 
 /// <summary>
 /// Random contract calls from random accounts. Checks that money is conserved after each, and that the contract is solvent at the end.
