@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Coordinator.Reports;

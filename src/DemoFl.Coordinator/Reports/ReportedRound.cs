@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using DemoFl.Coordinator.Events;
 using DemoFl.Relay;
 
 namespace DemoFl.Coordinator.Reports;

@@ -27,8 +27,6 @@ internal sealed class ServerTrust
     /// <inheritdoc cref="FederationTrust.Follow"/>
     public static ServerTrust Follow(string path, Action<string> complain) => new(TrustedAuthorities.Follow(path, complain));
 
-    internal static ServerTrust Of(TrustedAuthorities authorities) => new(authorities);
-
     /// <summary>The last expiry among the CAs with these subjects, or among all if none has one. Null for the system store.</summary>
     public DateTimeOffset? AuthorityEnd(IReadOnlyCollection<string> issuers) => Authorities.EndOf(issuers);
 

@@ -72,19 +72,14 @@ internal sealed class ModelColumns
     /// <summary>Computes the coarse centre and scale that an owner publishes for each numeric column.</summary>
     /// <exception cref="IOException">The table cannot be read.</exception>
     /// <exception cref="InvalidDataException">The table lacks a column of the schema.</exception>
-    public static IReadOnlyDictionary<string, Usual> UsualIn(
-        string path,
-        TableSchema schema,
-        TableMapping? mapping = null,
-        TableOptions? options = null
-    )
+    public static IReadOnlyDictionary<string, Usual> UsualIn(string path, TableSchema schema)
     {
         var standardised = schema.Fields.Index().Where(field => HasScale(field.Item));
         int[] fields = [.. standardised.Select(field => field.Index)];
         double[] sums = new double[fields.Length],
             squares = new double[fields.Length];
         long[] counts = new long[fields.Length];
-        using var rows = Open(path, schema, mapping, options);
+        using var rows = Open(path, schema);
         while (rows.Read())
         {
             for (int i = 0; i < fields.Length; i++)
@@ -113,9 +108,9 @@ internal sealed class ModelColumns
     /// <summary>Reads and standardises an owner's dataset, dropping rows with missing or out-of-range values.</summary>
     /// <exception cref="IOException">The table cannot be read.</exception>
     /// <exception cref="InvalidDataException">A column is missing, or fewer than half of the rows are complete.</exception>
-    public PreparedRows Read(string path, TableMapping? mapping = null, TableOptions? options = null)
+    public PreparedRows Read(string path)
     {
-        using var rows = Open(path, Schema, mapping, options);
+        using var rows = Open(path, Schema);
         var prepared = new List<double[]>();
         var labels = new List<double>();
         int leftOut = 0;
@@ -185,9 +180,9 @@ internal sealed class ModelColumns
 
     private static bool HasScale(SchemaField field) => field is { IsNumeric: true, IsScaled: true } || field.Parts.Contains(DatePart.Day);
 
-    private static SchemaRows Open(string path, TableSchema schema, TableMapping? mapping, TableOptions? options)
+    private static SchemaRows Open(string path, TableSchema schema)
     {
-        var rows = SchemaRows.Open(path, schema, mapping, options);
+        var rows = SchemaRows.Open(path, schema, mapping: null, options: null);
         rows.BelievesBounds = true;
         string[] missing =
         [

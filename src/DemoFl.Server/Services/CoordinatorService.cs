@@ -141,9 +141,11 @@ internal sealed class CoordinatorService(
     public override Task<VectorProgress> VectorState(VectorKey request, ServerCallContext context) =>
         Answer.OfAsync(
             context,
-            () => Task.FromResult(
-                new VectorProgress { ReceivedBytes = (ulong)vectors.Progress(CallOrigin.SessionOf(context, sessions).Node, request) }
-            ));
+            () =>
+            {
+                long received = vectors.Progress(CallOrigin.SessionOf(context, sessions).Node, request);
+                return Task.FromResult(new VectorProgress { ReceivedBytes = (ulong)received });
+            });
 
     private async Task<Session> AdmitAsync(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {

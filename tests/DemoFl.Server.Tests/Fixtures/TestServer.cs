@@ -38,7 +38,7 @@ internal sealed class TestServer : RunningServer
     public async Task<ScriptedNode> JoinAsync(string name, IdentityKey? key = null)
     {
         // The TLS channel binding of the node's proof.
-        var binding = Used.Certificate is { } certificate ? new Hash256(certificate.GetCertHash(HashAlgorithmName.SHA256)) : default;
+        var binding = Used.Chain is { } chain ? new Hash256(chain.Certificate.GetCertHash(HashAlgorithmName.SHA256)) : default;
         var node = await ScriptedNode.JoinAsync(Connect(), name, binding, key);
         _owned.Add(node);
         return node;

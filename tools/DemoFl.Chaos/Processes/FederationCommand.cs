@@ -22,13 +22,7 @@ internal static class FederationCommand
     public static IEnumerable<string> OfServer(ProcessCluster cluster, FederationIdentities identities, string name) =>
     [
         "server", "--cluster", cluster.PeersFileOf(name), "--cluster-port", "0", "--listen", cluster.Plan.Listen, "--port", "0", "--folder", cluster.RunFolderOf(name),
-        "--key",
-        identities.KeyFileOfServer(name),
-        .. TrustOf(cluster, identities),
-        "--json",
-        "--exit-with-input",
-        AnySites,
-        .. SettingsOf(cluster),
+        "--key", identities.KeyFileOfServer(name), .. TrustOf(cluster, identities), "--json", "--exit-with-input", AnySites, .. SettingsOf(cluster),
     ];
 
     /// <param name="federation">Whose node.</param>

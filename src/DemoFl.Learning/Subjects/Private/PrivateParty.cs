@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;

@@ -1,4 +1,3 @@
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
