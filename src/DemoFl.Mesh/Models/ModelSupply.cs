@@ -19,7 +19,8 @@ internal sealed class ModelSupply(
     ModelShelf shelf, PeerNetwork others, TaskCompletionSource<Exception> fatal, ILogger logger, CancellationToken stop
 ) : IAgreedFiles
 {
-    private readonly RunningFetches<Agreement.RoundCommitted, Round> _fetches = new(round => round.Round);
+    private readonly Lock _gate = new();
+    private readonly HashSet<Round> _underWay = [];
 
     /// <summary>Nothing comes any more: the institution is leaving.</summary>
     public bool IsClosed => stop.IsCancellationRequested;
@@ -33,8 +34,38 @@ internal sealed class ModelSupply(
     public bool HasLast(ConsensusSnapshot agreed) => agreed.Round is null || Has(agreed.Round);
 
     /// <inheritdoc/>
-    public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done) =>
-        _fetches.Start(RoundsOf(entries), round => TryFetchAsync(round, first), done);
+    public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done)
+    {
+        var rounds = RoundsOf(entries);
+        lock (_gate)
+        {
+            if (rounds.Any(r => _underWay.Contains(r.Round)))
+            {
+                return;
+            }
+
+            _underWay.UnionWith(rounds.Select(r => r.Round));
+        }
+
+        _ = Task.Run(async () =>
+        {
+            bool all = true;
+            foreach (var round in rounds)
+            {
+                all &= await TryFetchAsync(round, first);
+            }
+
+            lock (_gate)
+            {
+                _underWay.ExceptWith(rounds.Select(r => r.Round));
+            }
+
+            if (all)
+            {
+                await done();
+            }
+        });
+    }
 
     /// <summary>True when what came of a round is safe here by now.</summary>
     /// <param name="round">The round.</param>

@@ -29,7 +29,7 @@ internal sealed class ClusterFiles(
 {
     // Keyed by file, not by hash: a round that leaves the model unchanged repeats a hash and still needs its own file.
     private readonly ConcurrentDictionary<LargeFile, ModelSnapshot> _here = new();
-    private readonly RunningFetches<LargeFile, Hash256> _fetches = new(file => file.Hash);
+    private readonly HashSet<Hash256> _underWay = [];
     private readonly ConcurrentDictionary<LargeFile, SemaphoreSlim> _turns = new();
     private readonly LargeFileStore _disk = new(work, staged, logger);
     private (uint Job, ulong Round) _lastCommit;
@@ -61,7 +61,7 @@ internal sealed class ClusterFiles(
         var missing = files.Where(f => !IsHere(f)).ToImmutableArray();
         if (missing.Length > 0)
         {
-            _fetches.Start(missing, file => TryFetchAsync(file, first: null), () => default);
+            Fetch(missing, null, () => default);
         }
 
         return missing.Length == 0;
@@ -78,8 +78,7 @@ internal sealed class ClusterFiles(
         return note.Files.Select(file => LargeFile.Of(note.Job.Number, file));
     }
 
-    public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done) =>
-        _fetches.Start(FilesOf(entries), file => TryFetchAsync(file, first), done);
+    public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done) => Fetch([.. FilesOf(entries)], first, done);
 
     /// <summary>Persists a round's state and moments, and writes their file names into the record.</summary>
     public void Save(ReplicatedJob job, RoundCommittedRecord record, ModelSnapshot state, Moments? moments)
@@ -172,6 +171,38 @@ internal sealed class ClusterFiles(
         }
 
         return files;
+    }
+
+    private void Fetch(ImmutableArray<LargeFile> files, NodeId? first, Func<ValueTask> done)
+    {
+        lock (_underWay)
+        {
+            if (files.Any(f => _underWay.Contains(f.Hash)))
+            {
+                return;
+            }
+
+            _underWay.UnionWith(files.Select(f => f.Hash));
+        }
+
+        _ = Task.Run(async () =>
+        {
+            bool all = true;
+            foreach (var file in files)
+            {
+                all &= await TryFetchAsync(file, first);
+            }
+
+            lock (_underWay)
+            {
+                _underWay.ExceptWith(files.Select(f => f.Hash));
+            }
+
+            if (all)
+            {
+                await done();
+            }
+        });
     }
 
     /// <summary>
