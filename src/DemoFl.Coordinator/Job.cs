@@ -114,9 +114,6 @@ internal sealed record Job(
         }
     }
 
-    /// <summary>The tensors for a message or file that must list some: the weights, or one as long as the longest answer.</summary>
-    internal ParameterLayout ListedTensors => Parameters;
-
     /// <summary>The job for nodes with their own data, about which the synthetic images of the default <c>data</c> say nothing.</summary>
     /// <param name="givenKeys">The keys that the author has set; null if unknown.</param>
     internal Job WithoutDefaultTestSet(IEnumerable<string>? givenKeys)

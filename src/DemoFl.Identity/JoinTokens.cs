@@ -29,13 +29,12 @@ internal sealed class JoinTokens
     private const int SecretSize = 32;
 
     private readonly Lock _gate = new();
-    private readonly string? _path;
+    private readonly string _path;
     private readonly SortedDictionary<string, byte[]> _redeemed;
     private IReadOnlyList<ListedToken> _listed;
     private FileStamp _stamp;
 
-    private JoinTokens(
-        IReadOnlyList<ListedToken> listed, SortedDictionary<string, byte[]> redeemed, string? path = null, FileStamp stamp = default)
+    private JoinTokens(IReadOnlyList<ListedToken> listed, SortedDictionary<string, byte[]> redeemed, string path, FileStamp stamp)
     {
         _listed = listed;
         _redeemed = redeemed;
@@ -59,10 +58,6 @@ internal sealed class JoinTokens
             File.Exists(redeemedPath) ? Read(redeemedPath, TokenText.ParseRedeemed) : TokenText.ParseRedeemed("");
         return new JoinTokens(Read(path, TokenText.ParseListed), redeemed, path, stamp);
     }
-
-    /// <summary>Reads tokens from text. Redemptions stay in memory.</summary>
-    /// <exception cref="FormatException">Names the first wrong line.</exception>
-    public static JoinTokens Parse(string text) => new(TokenText.ParseListed(text), TokenText.ParseRedeemed(""));
 
     /// <summary>Adds the hash of a token to a token file, creating it with mode 0600 if there is none. Comments in it are kept.</summary>
     /// <exception cref="IdentityFileException">The file cannot be read or written, is malformed, or is full.</exception>
@@ -168,7 +163,8 @@ internal sealed class JoinTokens
 
     private void ReadAgainIfChanged()
     {
-        if (_path is null || FileStamp.Of(_path) is var stamp && stamp == _stamp)
+        var stamp = FileStamp.Of(_path);
+        if (stamp == _stamp)
         {
             return;
         }
@@ -179,11 +175,6 @@ internal sealed class JoinTokens
 
     private void SaveRedeemed()
     {
-        if (_path is null)
-        {
-            return;
-        }
-
         if (_redeemed.Count > MaxTokens)
         {
             throw new IdentityFileException(RedeemedPath(_path), $"holds {MaxTokens} redemptions. Remove those of tokens that are gone.");

@@ -42,26 +42,7 @@ internal sealed class Node(NodeOptions options, ServerConnection connection, INo
     /// <summary>The job that the node has joined, or null. Thread-safe.</summary>
     internal JobOffer? Joined => _joined;
 
-    /// <summary>Runs until the server says that the run is over.</summary>
-    /// <inheritdoc cref="RunAsync(RunMemories, CancellationToken)" path="/exception"/>
-    public async Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken cancellation)
-    {
-        await using var memories = new RunMemories();
-        try
-        {
-            return await RunAsync(memories, cancellation);
-        }
-        catch (NodeRefusedException e)
-        {
-            // Only programs call this overload, and they have no flags.
-            throw new NodeRefusedException(NodeOptions.Names.In(e.Message), e.InnerException!)
-            {
-                Passes = e.Passes, Holdup = e.Holdup, OwnReason = e.OwnReason,
-            };
-        }
-    }
-
-    /// <summary>The same in a process that goes from one coordinator to the next, and remembers their runs.</summary>
+    /// <summary>Runs until the server says that the run is over. The memories last from one coordinator to the next.</summary>
     /// <exception cref="NodeRefusedException">The server does not admit this node, or the owner's policy does not admit the job.</exception>
     /// <exception cref="RpcException">The server has not answered for <see cref="NodeOptions.Patience"/>.</exception>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
@@ -69,7 +50,7 @@ internal sealed class Node(NodeOptions options, ServerConnection connection, INo
     {
         if (options.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(NodeOptions.Names.In(string.Join(Environment.NewLine, errors))).DueToInput();
+            throw new ArgumentException(string.Join(Environment.NewLine, errors)).DueToInput();
         }
 
         SharedLogs.Watch();

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
@@ -51,9 +50,6 @@ internal sealed record NodeOptions
 
     /// <summary>Gives it as it is now, where it may be renewed while the node runs. The node joins again with a new one between two rounds.</summary>
     public Func<ReadOnlyMemory<byte>>? CertificateNow { get; init; }
-
-    /// <summary>The authority of the server's TLS certificate, or null for the machine's own store.</summary>
-    public X509Certificate2? TlsAuthority { get; init; }
 
     /// <summary>Plaintext to a server beyond loopback, said in so many words.</summary>
     public bool Insecure { get; init; }
@@ -161,13 +157,6 @@ internal sealed record NodeOptions
 
     /// <inheritdoc cref="Learning.DitherSource"/>
     internal Learning.DitherSource Dither { get; init; }
-
-    internal static Storage.OptionNames Names => new()
-    {
-        ["--name"] = nameof(Name), ["--server"] = nameof(Server), ["--insecure"] = nameof(Insecure), ["--token"] = nameof(Token),
-        ["--min-leaders"] = "Policy.MinLeaders", ["--min-k"] = "Policy.MinKMin", ["--allow-plain"] = "Policy.AllowPlain",
-        ["--tls-ca"] = nameof(TlsAuthority), ["--roster"] = "a RosterTrust", ["--no-log"] = "no Record",
-    };
 
     /// <summary>What is wrong with these options, one line each.</summary>
     public IReadOnlyList<string> Errors()

@@ -69,13 +69,10 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
     /// <summary>Whether the table was read for a job with these columns.</summary>
     internal bool HasRead(JobTerms job) => _table?.ReadUnder == ReadingTerms.Of(job);
 
-    /// <summary>Reads the table, unless it was read for a job with these columns.</summary>
+    /// <summary>Reads the table for a run under the owner's level, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="NoAnswerException">The job's filter, or its schema's reading of a column, is refused.</exception>
-    public Task ReadAsync(JobTerms job) => ReadAsync(job, default, ProtectionLevel.Strict);
-
-    /// <summary>Reads it for a run, under the owner's level.</summary>
     internal async Task ReadAsync(JobTerms job, RunId run, ProtectionLevel level)
     {
         if (HasRead(job))

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
 using DemoFl.Relay.Peers;
@@ -25,14 +24,8 @@ internal sealed record ServerSettings
     /// <summary>Whether the pages are served over TLS too, with the same certificate. No client certificate is required there.</summary>
     public bool HttpTls { get; init; }
 
-    /// <summary>The TLS certificate with its key, or null for plaintext.</summary>
-    public X509Certificate2? Certificate { get; init; }
-
-    /// <summary>The same with the certificates of the authorities between it and a root; takes the place of <see cref="Certificate"/>.</summary>
+    /// <summary>The TLS certificate with its key and the intermediate CA certificates; null for plaintext.</summary>
     public OwnCertificate? Chain { get; init; }
-
-    /// <summary>What clients are shown, or null for plaintext.</summary>
-    internal X509Certificate2? Shown => Chain?.Certificate ?? Certificate;
 
     /// <summary>Where newer ones of the certificate will lie; null keeps it for the life of the server.</summary>
     public CertificateFiles? CertificateFiles { get; init; }
@@ -119,22 +112,22 @@ internal sealed record ServerSettings
     public IReadOnlyList<string> Errors()
     {
         var errors = new List<string>();
-        if (Shown is null && !IPAddress.IsLoopback(Address) && !Insecure)
+        if (Chain is null && !IPAddress.IsLoopback(Address) && !Insecure)
         {
             errors.Add($"Plaintext on {Address} would show sessions to the network. Give --tls-cert and --tls-key, or say --insecure.");
         }
 
-        if (Shown is { } shown && !ServedCertificate.IsForServers(shown))
+        if (Chain is not null && !ServedCertificate.IsForServers(Chain.Certificate))
         {
             errors.Add("The TLS certificate is not a server's: its extended key usage leaves out server authentication. Make one with `demofl keys server`.");
         }
 
-        if (Shown is null && ClientAuthority is not null)
+        if (Chain is null && ClientAuthority is not null)
         {
             errors.Add("--tls-client-ca asks for certificates, and there is no TLS to show them in. Give --tls-cert and --tls-key.");
         }
 
-        if (HttpTls && (Shown is null || HttpPort is null))
+        if (HttpTls && (Chain is null || HttpPort is null))
         {
             errors.Add("--http-tls serves the HTTP port with the server's certificate. Give --http-port, --tls-cert and --tls-key.");
         }

@@ -5,12 +5,6 @@ namespace DemoFl.Sharing;
 /// </summary>
 internal sealed class NonFiniteUpdateException : Exception
 {
-    /// <summary>An update whose first bad coordinate is unknown.</summary>
-    public NonFiniteUpdateException()
-        : this("The update holds a coordinate that is not finite.")
-    {
-    }
-
     /// <summary>An update described by <paramref name="message"/>.</summary>
     public NonFiniteUpdateException(string message)
         : base(message)

@@ -43,16 +43,6 @@ internal sealed record Regression(
     /// <summary>The residual degrees of freedom.</summary>
     public long Freedom => Rows - Coefficients.Length;
 
-    /// <summary>Reads the result from a run's state file.</summary>
-    /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">The file is not a regression state, or the run has no result.</exception>
-    public static Regression Read(string path)
-    {
-        var state = StudyState.In(File.ReadAllBytes(path));
-        var fitted = (StudyReplay.Run(state).Findings as RegressionFindings)?.Model;
-        return fitted ?? throw new InvalidDataException($"{path} has no regression yet; continue with --resume.");
-    }
-
     internal static Regression Of(RegressionScales scales, NewtonFit fit)
     {
         var plan = scales.Plan;

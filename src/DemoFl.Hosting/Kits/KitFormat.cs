@@ -51,7 +51,7 @@ internal static class KitFormat
 
         return new FileInfo(path).Length <= MaxBytes && TryRead(path, isValid) is [var value]
             ? value
-            : throw new CliException($"{path} is not an intact {kind} that this release can read. Ask its sender for the file again.");
+            : throw new CliException($"{path} is not an intact {kind} of a known format version. Ask its sender for the file again.");
     }
 
     private static T[] TryRead<T>(string path, Func<T, bool> isValid)

@@ -29,13 +29,6 @@ internal sealed class FederationTrust : ITrustPolicy
         _current = () => known;
     }
 
-    /// <param name="authority">The authority's certificate; its private key, if present, is not kept.</param>
-    /// <exception cref="ArgumentException">The certificate is not an authority's.</exception>
-    public FederationTrust(X509Certificate2 authority)
-        : this([authority])
-    {
-    }
-
     private FederationTrust(Func<TrustedAuthorities> current) => _current = current;
 
     /// <summary>True.</summary>

@@ -17,10 +17,6 @@ internal static class PeerFetch
     /// <exception cref="Grpc.Core.RpcException">The peer lacks the content or is unreachable.</exception>
     /// <exception cref="OperationCanceledException">The connection broke, or the download was cancelled.</exception>
     /// <exception cref="WireFormatException">The content is too long or does not match the hash.</exception>
-    public static async Task<byte[]> FetchAsync(PeerNetwork others, NodeId peer, Hash256 hash, int longest, CancellationToken stop) =>
-        (await FetchBlobAsync(others, peer, hash, longest, stop)).ToArray();
-
-    /// <inheritdoc cref="FetchAsync"/>
     internal static async Task<Blob> FetchBlobAsync(PeerNetwork others, NodeId peer, Hash256 hash, long longest, CancellationToken stop)
     {
         // Cancel with the link, which detects a frozen peer long before this call would time out.

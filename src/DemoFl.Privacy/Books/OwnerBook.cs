@@ -97,11 +97,9 @@ internal sealed partial class OwnerBook
 
     /// <summary>Records a noisy query before it is answered.</summary>
     /// <param name="question">A hash of the query and of the data that it reads.</param>
+    /// <param name="isApproved">Whether the owner has approved it, so that it may exceed the limit.</param>
     /// <exception cref="BookRefusalException">The limit on distinct noisy queries is reached.</exception>
     /// <inheritdoc cref="Open" path="/exception"/>
-    public void EnterNoised(ulong question) => EnterNoised(question, isApproved: false);
-
-    /// <summary>Records a noisy query. One that the owner has approved may exceed the limit.</summary>
     internal void EnterNoised(ulong question, bool isApproved)
     {
         using var fileLock = Lock();

@@ -39,7 +39,7 @@ internal sealed record ProjectTerms(
     [JsonIgnore]
     public OwnerRequest Request => new(RequestKind.Project, Text, $"The project {Name}");
 
-    /// <summary>Null unless the text is canonical, and this release understands every part of it.</summary>
+    /// <summary>Null unless the text is canonical, and has no unknown part.</summary>
     public static ProjectTerms? Find(string text)
     {
         try

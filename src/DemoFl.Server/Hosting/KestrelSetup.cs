@@ -46,7 +46,7 @@ internal static class KestrelSetup
             listen.Protocols = HttpProtocols.Http2;
             InTurns(listen);
             Through(listen, (gate, connection, next) => gate.RunGrpcAsync(connection, next));
-            if (settings.Shown is not null)
+            if (settings.Chain is not null)
             {
                 UseTls(listen);
             }

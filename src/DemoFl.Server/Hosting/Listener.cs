@@ -78,7 +78,7 @@ internal sealed class Listener : IAsyncDisposable
         get
         {
             // Looked up once: meters are read until the run is over, and this listener may have ended before.
-            var watch = _web.Services.GetRequiredService<ServerSettings>().Shown is null ? null : _web.Services.GetRequiredService<CertificateWatch>();
+            var watch = _web.Services.GetRequiredService<ServerSettings>().Chain is null ? null : _web.Services.GetRequiredService<CertificateWatch>();
             return watch is null ? null : () => watch.Current.NotAfter;
         }
     }

@@ -12,10 +12,6 @@ internal sealed partial class JobStore
 
     private (uint Number, CancellationTokenSource Stop)? _running;
 
-    /// <summary>Appends a job without inputs to the queue.</summary>
-    public Task<JobEntry> AddAsync(string name, IDictionary<string, string> settings, DateTimeOffset now) =>
-        AddAsync(new JobEntry { Name = name, Settings = { settings } }, source: null, now);
-
     /// <summary>Appends a job to the queue, or returns the job that the same request has added before.</summary>
     /// <param name="job">The job, without number and state.</param>
     /// <param name="source">The folder that has its inputs.</param>

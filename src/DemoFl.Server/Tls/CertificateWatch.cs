@@ -34,7 +34,7 @@ internal sealed class CertificateWatch : IDisposable
     public CertificateWatch(ServerSettings settings, TimeProvider clock, ILogger<CertificateWatch> logger)
     {
         (_settings, _clock, _logger) = (settings, clock, logger);
-        _current = new ServedCertificate(settings.Chain ?? new OwnCertificate(settings.Certificate!));
+        _current = new ServedCertificate(settings.Chain!);
         _looks = clock.CreateTimer(static watch => ((CertificateWatch)watch!).Look(), this, TimeSpan.Zero, Period);
     }
 

@@ -150,7 +150,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
         queue.Reserve(4);
         await StartCodeAsync(5);
-        await queue.AddAsync("", new Dictionary<string, string>(), DateTimeOffset.UtcNow);
+        await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow);
         await queue.StopAsync(5, DateTimeOffset.UtcNow);
         await UntilDaemonsAsync(0);
         Assert.Single(Marks());
@@ -159,7 +159,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
         async Task StartCodeAsync(uint number)
         {
-            await queue.AddAsync("", new Dictionary<string, string>(), DateTimeOffset.UtcNow);
+            await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow);
             var job = RunAsync(federation, number);
             await StandingFederation.PollAsync(() => Requests is not []);
             Approve(Requests[0]);

@@ -56,7 +56,7 @@ internal static class CasesOfStudies
             Evaluate(f, "models=m", "by-site=true", "layout=plain"),
         ["by-site is set, but the plan asks all sites for no Table 1, model or validation. Leave it out."] = f =>
             ["stats", "study", Cohort(f), "--set=by-site=true", "--set=questions={a: {task: survival, formula: 'Surv(age, age > 9) ~ 1'}}"],
-        ["The fitted formula is damaged, or of a later release. Use the file as the run wrote it."] = f =>
+        ["The fitted formula is damaged, or has a later format version. Use the file as the run wrote it."] = f =>
             Validate(f, "--fitted", f.Write("model.json", """{"formulaModel": 2}""")),
         ["A fitted formula predicts every row of a table. Give a table, without --split and --model."] = f =>
             ["model", "predict", Fitted(f), "--data", Bad.Grey, "--index", "0"],

@@ -8,7 +8,7 @@ namespace DemoFl.Cli.Tests.Kits;
 
 public sealed partial class KitTests : ConfiguredTests
 {
-    private const string Damaged = "{file} is not an intact {kind} that this release can read. Ask its sender for the file again.";
+    private const string Damaged = "{file} is not an intact {kind} of a known format version. Ask its sender for the file again.";
     private const string OtherKeys =
         "This kit was not made for the keys of '{name}' in {folder}. "
         + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request.";

@@ -137,7 +137,8 @@ public sealed class FilterGuardTests : FolderTests
     {
         var terms = TermsOf(JobOf("age < 50"));
         var all = Datasets.Load(Table, JobOf("none").Table!, DatasetLimits.None);
-        await ExpectAsync(TableTrainer.CannotFilter, () => new TableTrainer("p", _ => all, Turns).ReadAsync(terms));
+        var unfiltered = new TableTrainer("p", _ => all, Turns);
+        await ExpectAsync(TableTrainer.CannotFilter, () => unfiltered.ReadAsync(terms, default, ProtectionLevel.Strict));
         Assert.Equal(TableTrainer.CannotFilter, new DisclosureGate(null, null, null).AtJoin("server", default, default, terms)?.Told);
     }
 

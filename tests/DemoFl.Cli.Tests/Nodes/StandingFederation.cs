@@ -57,7 +57,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
             Trust = trust ?? new FirstUseTrust(),
             Folder = folder.Path,
             Port = 0,
-            Certificate = certificate,
+            Chain = certificate is null ? null : new(certificate),
             Colleagues = follows ? [key!.PublicKey] : [],
         };
         return new(

@@ -56,7 +56,8 @@ public sealed class StoredJobTests : FolderTests
         TextOf("linear", "'unit': 'g'");
         var store = JobStore.Open(Folder["hub"]);
         var desk = new JobDesk();
-        var job = await store.AddAsync("old", new Dictionary<string, string> { ["schema"] = Folder["schema.json"] }, default);
+        var entry = new V1.JobEntry { Name = "old", Settings = { ["schema"] = Folder["schema.json"] } };
+        var job = await store.AddAsync(entry, source: null, default);
         Begin(job.Folder, desk.Make(job.Settings));
         File.Delete(Folder["schema.json"]);
         _ = unitNow is null ? null : TextOf("linear", $"'unit': '{unitNow}'");

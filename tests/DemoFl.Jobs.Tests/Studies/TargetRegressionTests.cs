@@ -80,16 +80,6 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
         }
     }
 
-    [Fact]
-    public async Task Read_TheLastState_HasTheResult()
-    {
-        var sites = SitesOf("gaussian");
-        var result = await sites.AskAsync(JobOf("gaussian", "auto", Columns[0]));
-
-        Assert.Equal(result.Column("coefficients", "coefficient"), Regression.Read(Folder["last.state"]).Coefficients.Select(c => c.Value));
-        Assert.Throws<InvalidDataException>(() => Regression.Read(Folder.Write("early.state", sites.Seen[^2].State.Content.ToArray())));
-    }
-
     /// <summary>The first cross products are two-way tables, which may have small cells. The state is stored and sent to every party.</summary>
     [Theory]
     [InlineData("far,job,seen")]

@@ -61,7 +61,7 @@ public sealed class PeerNetworkTests
             await Task.Yield();
         }
 
-        var fetching = PeerFetch.FetchAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None);
+        var fetching = PeerFetch.FetchBlobAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None);
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => fetching);
 
         bool hasTimedOut = failure is Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.DeadlineExceeded };

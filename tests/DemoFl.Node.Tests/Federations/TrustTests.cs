@@ -89,7 +89,7 @@ public sealed class TrustTests : IDisposable
     {
         var now = DateTimeOffset.UtcNow;
         using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(30), now);
-        var trust = new FederationTrust(authority);
+        var trust = new FederationTrust([authority]);
         await using var federation = await Federation.StartAsync(Rules.Of(3, 1), with: s => s with { Trust = trust });
         var bare = federation.Join("n-3", StubTrainer.Steady(), o => o with { Key = _keys[3], Trust = trust });
 
@@ -111,8 +111,8 @@ public sealed class TrustTests : IDisposable
     {
         var now = DateTimeOffset.UtcNow;
         using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(30), now);
-        var trust = new ListeningTrust(new FederationTrust(authority));
-        await using var federation = await Federation.StartAsync(Rules.Of(3, 30), with: s => s with { Trust = new FederationTrust(authority) });
+        var trust = new ListeningTrust(new FederationTrust([authority]));
+        await using var federation = await Federation.StartAsync(Rules.Of(3, 30), with: s => s with { Trust = new FederationTrust([authority]) });
         byte[][] certificates = [.. Enumerable.Range(0, 3).Select(Issue)];
         var members = certificates.Select((first, i) => federation.Join($"n-{i}", StubTrainer.Steady(), o => o with
         {
@@ -137,9 +137,11 @@ public sealed class TrustTests : IDisposable
     [Fact]
     public async Task RunAsync_JoinToken_AdmitsOneNode()
     {
+        using var folder = new TemporaryFolder();
         string token = JoinTokens.Generate();
+        JoinTokens.Append(folder["tokens"], token);
         await using var federation = await Federation.StartAsync(
-            Rules.Of(3, 1), with: s => s with { Tokens = JoinTokens.Parse(JoinTokens.HashOf(token)) });
+            Rules.Of(3, 1), with: s => s with { Tokens = JoinTokens.Load(folder["tokens"]) });
 
         var first = federation.Join("n-0", StubTrainer.Steady(), o => o with { Token = token });
         await federation.Log.WhenAsync<LogLine>(l => l.Id == 101);

@@ -14,7 +14,7 @@ public sealed class OtherBooksTests : IDisposable
         _book = OwnerBook.Open(Path.Combine(_place.Keys, "patients.csv.book"));
         for (ulong i = 0; i < 5; i++)
         {
-            _book.EnterNoised(i);
+            _book.EnterNoised(i, isApproved: false);
             _heads.Add(_book.Head());
         }
     }

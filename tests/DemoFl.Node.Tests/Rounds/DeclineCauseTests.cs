@@ -20,7 +20,7 @@ public sealed class DeclineCauseTests
         (OfTrainer(DeclineCause.TrainerFailed), DeclineCause.TrainerFailed, DeclineCause.Failed),
         (OfTrainer(DeclineCause.NoExamples), DeclineCause.NoExamples, DeclineCause.Failed),
         (OfTrainer(DeclineCause.NotFinite), DeclineCause.NotFinite, DeclineCause.Failed),
-        (new Sharing.NonFiniteUpdateException(), DeclineCause.NotFinite, DeclineCause.Failed),
+        (new Sharing.NonFiniteUpdateException(index: 0), DeclineCause.NotFinite, DeclineCause.Failed),
         (new InsufficientMemoryException(), DeclineCause.Failed, DeclineCause.Failed),
         (new InvalidOperationException(), DeclineCause.Failed, DeclineCause.Failed),
     ];

@@ -77,7 +77,7 @@ internal sealed record FormulaModel(
     }
 
     public static InvalidDataException Invalid(Exception? cause = null) =>
-        new("The fitted formula is damaged, or of a later release. Use the file as the run wrote it.", cause);
+        new("The fitted formula is damaged, or has a later format version. Use the file as the run wrote it.", cause);
 
     public string ToJson() => JsonSerializer.Serialize(this, FormulaJson.Default.FormulaModel);
 }
