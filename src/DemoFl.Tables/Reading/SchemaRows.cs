@@ -4,10 +4,11 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Tables;
 
 /// <summary>
-/// Streams a file's rows in the schema's terms: columns by name, numbers in its units, categories as indices. Violations are collected in
-/// <see cref="Misfits"/>; the caller decides whether they are errors. Bounded memory. Not thread-safe.
+/// Streams a file's rows in the schema's terms: columns by name, numbers in its units, categories as indices. It needs bounded memory, and
+/// is not thread-safe.
 /// </summary>
-internal sealed class SchemaRows : IDisposable
+/// <remarks>Violations are collected in <see cref="Misfits"/>; the caller decides whether they are errors.</remarks>
+public sealed class SchemaRows : IDisposable
 {
     private readonly TableReader _table;
     private readonly TableMapping _mapping;
@@ -79,19 +80,19 @@ internal sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The schema.</summary>
-    public TableSchema Schema { get; }
+    internal TableSchema Schema { get; }
 
     /// <summary>The violations found so far.</summary>
-    public MisfitList Misfits { get; } = new();
+    internal MisfitList Misfits { get; } = new();
 
     /// <summary>The file's columns that the schema does not have.</summary>
-    public ImmutableArray<string> Unused { get; }
+    internal ImmutableArray<string> Unused { get; }
 
     /// <summary>Whether the file has the target's column.</summary>
-    public bool HasTarget => Schema.Target is { } target && (HasColumn(target) || IsKept(target));
+    internal bool HasTarget => Schema.Target is { } target && (HasColumn(target) || IsKept(target));
 
     /// <summary>Whether out-of-range numbers are read as missing.</summary>
-    public bool BelievesBounds { get; set; }
+    internal bool BelievesBounds { get; set; }
 
     /// <summary>
     /// Whether numbers out of bounds are clamped and unreadable cells are missing. Differential privacy needs this, because an error
@@ -132,10 +133,10 @@ internal sealed class SchemaRows : IDisposable
     internal TableReader Table => _table;
 
     /// <summary>The current row's 1-based line or sheet row.</summary>
-    public int Line => _table.Line;
+    internal int Line => _table.Line;
 
     /// <summary>A field's value in the current row: a number, a category index or days since 1970; NaN if missing.</summary>
-    public double this[int field] => _values[field];
+    internal double this[int field] => _values[field];
 
     /// <summary>Opens a file.</summary>
     /// <param name="path">The file.</param>
@@ -145,7 +146,7 @@ internal sealed class SchemaRows : IDisposable
     /// <param name="fields">The fields that are read; null for the inputs and the target.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="InvalidDataException">The file is not a table with a header, or the mapping does not match the schema.</exception>
-    public static SchemaRows Open(
+    internal static SchemaRows Open(
         string path,
         TableSchema schema,
         TableMapping? mapping = null,
@@ -166,7 +167,7 @@ internal sealed class SchemaRows : IDisposable
 
     /// <summary>Advances to the next row, skipping rows of units and totals; false at the end.</summary>
     /// <exception cref="InvalidDataException">The row is malformed, or a decimal mark is ambiguous.</exception>
-    public bool Read()
+    internal bool Read()
     {
         try
         {
@@ -180,7 +181,7 @@ internal sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The file's column name for a field; empty if absent.</summary>
-    public string ColumnOf(int field)
+    internal string ColumnOf(int field)
     {
         if (IsKept(field))
         {
@@ -191,11 +192,11 @@ internal sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Whether the field's column exists and its value in the current row is missing.</summary>
-    public bool IsMissing(int field) =>
+    internal bool IsMissing(int field) =>
         IsKept(field) ? double.IsNaN(_values[field]) : HasColumn(field) && _table.IsMissing(_columns[field]);
 
     /// <summary>The current row's cell as text; empty if the column is absent.</summary>
-    public string TextOf(int field)
+    internal string TextOf(int field)
     {
         if (IsKept(field))
         {

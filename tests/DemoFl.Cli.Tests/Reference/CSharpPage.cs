@@ -19,6 +19,7 @@ internal static class CSharpPage
         ("Use a service", "FederationClient FederationClientOptions"),
         ("Site functions", "Sites SitesOptions SiteFunctions ArgumentRule NamedValues SiteTable SiteFunctionException"),
         ("Results", "FederationResult FederationProgress FederationException Diagnostic DiagnosticSeverity DiagnosticAudience"),
+        ("Predict with a model of a table", "TableModel SchemaRows TableAnswer"),
     ];
 
     public static HashSet<Type> PublicTypes { get; } =

@@ -5,7 +5,7 @@ namespace DemoFl.Learning;
 /// <param name="Identifier">The row's identifier, if the schema has an identifier column.</param>
 /// <param name="Target">The observed value or class index; NaN if missing.</param>
 /// <param name="Outputs">The class probabilities, or the predicted value.</param>
-internal readonly record struct TableAnswer(int Line, string? Identifier, double Target, ReadOnlyMemory<float> Outputs)
+public readonly record struct TableAnswer(int Line, string? Identifier, double Target, ReadOnlyMemory<float> Outputs)
 {
     /// <summary>The class with the highest probability.</summary>
     public int Class

@@ -6,7 +6,7 @@ namespace DemoFl.Learning;
 /// A trained tabular model with its schema. New rows are preprocessed like the training rows, however their file names and formats the
 /// columns. Thread-safe.
 /// </summary>
-internal sealed class TableModel : ITableModel
+public sealed class TableModel : ITableModel
 {
     /// <summary>Rows per prediction batch.</summary>
     private const int BlockRows = 4_096;
@@ -23,10 +23,12 @@ internal sealed class TableModel : ITableModel
     }
 
     /// <summary>The target and features that the model was trained on.</summary>
-    public TableTask Task { get; }
+    internal TableTask Task { get; }
+
+    TableTask ITableModel.Task => Task;
 
     /// <summary>The model.</summary>
-    public Model Model { get; }
+    internal Model Model { get; }
 
     /// <summary>Opens a model's file.</summary>
     /// <exception cref="IOException">The file cannot be read.</exception>
@@ -43,7 +45,7 @@ internal sealed class TableModel : ITableModel
 
     /// <summary>Builds the model from a file's contents; null if the metadata has no schema.</summary>
     /// <exception cref="InvalidDataException">The schema does not match the tensors.</exception>
-    public static TableModel? Of(ParameterLayout layout, float[] values, IReadOnlyDictionary<string, string> metadata)
+    internal static TableModel? Of(ParameterLayout layout, float[] values, IReadOnlyDictionary<string, string> metadata)
     {
         if (!metadata.TryGetValue(TableTask.Fact, out string? text) || !metadata.TryGetValue("model", out string? spec))
         {
@@ -60,7 +62,7 @@ internal sealed class TableModel : ITableModel
     /// <inheritdoc cref="ITableModel.OpenRows(string)"/>
     public SchemaRows OpenRows(string spec) => ITableModel.OpenRows(spec, Task);
 
-    /// <inheritdoc/>
+    /// <summary>Predicts every row in order. A number beyond a bound is used as it is.</summary>
     /// <exception cref="InvalidDataException">A cell is unusable, or a value is missing and the model has no imputation rule.</exception>
     public IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default) =>
         UnusableCells.Guard(rows, AnswerAll(rows, cancellation));
