@@ -173,7 +173,7 @@ public sealed class AnswerGateTests : FolderTests
         var gate = new AnswerGate(null, null, null);
         var opened = OwnerBook.Open(Folder["t.book"]);
         var entered = OwnerBook.Open(Folder["t.book"]);
-        entered.EnterNoised(1);
+        entered.EnterNoised(1, isApproved: false);
 
         Assert.All(["cox-strict", "histogram-audited", "preparation-strict", "study", "trees", "statistics-strict"], subject =>
         {
