@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace DemoFl.Market.Tests;
+namespace DemoFl.Market;
 
 /// <summary>Puts orders into the first contract, as the stored chains of markets have them.</summary>
 internal static class FirstContractOrders

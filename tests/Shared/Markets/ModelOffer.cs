@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace DemoFl.Market.Tests;
+namespace DemoFl.Market;
 
 /// <summary>A buyer's offer, as submitted to the contract.</summary>
 /// <param name="Terms">Hash of the sale's terms.</param>
