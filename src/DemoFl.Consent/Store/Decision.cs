@@ -27,7 +27,7 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     public const int CurrentFormat = 2;
 
     [JsonPropertyOrder(-1)]
-    public int Format => CurrentFormat;
+    public int Format { get; } = CurrentFormat;
 
     /// <summary>The <see cref="DenialNote"/> of a denial; null for none.</summary>
     public string? Note { get; init; }
