@@ -80,7 +80,7 @@ public sealed class ReadingTests : InMemoryFolderTests
         // Nobody is 5 years old, so this would pass as a first reading.
         Use("""{"name": "age", "type": "integer", "missingValues": ["5"]}""");
         Assert.Contains(Request, await Sites.RefusalAsync(Ages), StringComparison.Ordinal);
-        Assert.Equal(2, Sites.SourceOf(0).Approvals.All.Count());
+        Assert.Equal(2, Sites.SourceOf(0).Approvals.All.Length);
     }
 
     [Fact]
