@@ -33,12 +33,11 @@ class Federation(contextlib.ExitStack):
         return demofl.connect(address, token_file=self._folder / "server" / "admin.token")
 
     def approve(self) -> None:
-        """The first request is for the code, and the second for the job."""
-        for number in ["1", "2"]:
-            for name in self._nodes:
-                command = [*PROGRAM, "approve", number, f"--keys={name}"]
-                subprocess.run([*command, "--show", "--wait=5m"], cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
-                subprocess.run(command, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+        """Each owner has one request, for the job and its code."""
+        for name in self._nodes:
+            command = [*PROGRAM, "approve", "1", f"--keys={name}"]
+            subprocess.run([*command, "--show", "--wait=5m"], cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
+            subprocess.run(command, cwd=self._folder, stdout=subprocess.DEVNULL, check=True)
 
     def peak_megabytes(self, name: str) -> float:
         """The peak resident memory of a node, together with its sandbox and the code."""

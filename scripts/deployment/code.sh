@@ -79,12 +79,9 @@ iptables -I INPUT -s $pod_range -j CODE
 SH
 }
 
-approve_both() {
-  local number
-  for number in 1 2; do
-    "in_$1" approve $number --show --wait="${patience}s"
-    "in_$1" approve $number
-  done
+approve_job() {
+  "in_$1" approve 1 --show --wait="${patience}s"
+  "in_$1" approve 1
 }
 
 code_pods() { kubectl -n ward get pods -l app.kubernetes.io/name=demofl-code -o name; }
@@ -104,7 +101,7 @@ code_job() {
   /usr/bin/python3 "$root/scripts/deployment/analyst.py" $host 7444 &
   analyst=$!
   await test -e submitted
-  for name in south north ward; do approve_both $name; done
+  for name in south north ward; do approve_job $name; done
 
   # The function waits until its pod has the file, so the first pod is deleted before it can answer.
   await test -e answered

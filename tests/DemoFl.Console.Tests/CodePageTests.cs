@@ -1,9 +1,10 @@
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
 
 namespace DemoFl.Console.Tests;
 
-/// <summary>A steward reads a job's code. Nothing is approved, so nothing runs.</summary>
+/// <summary>A steward reads the code of a job that needs her approval too. Nothing is approved, so nothing runs.</summary>
 [Collection(ChromiumCollection.Name)]
 public sealed class CodePageTests(Chromium chromium)
 {
@@ -30,9 +31,9 @@ public sealed class CodePageTests(Chromium chromium)
             File.SetUnixFileMode(python, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 
-        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python {python} --page 0");
+        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python {python} --require-approval --page 0");
         var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
-        var key = System.Text.Json.Nodes.JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
+        var key = JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
 
         await using var steward = await chromium.OpenAsync(page);
         steward.Expected = "status of 40";
@@ -51,5 +52,18 @@ public sealed class CodePageTests(Chromium chromium)
         {
             await steward.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, "code.png"), FullPage = true });
         }
+
+        await DenyOnlyTheCodeAsync(steward.Page);
+        var request = JsonNode.Parse(await sites.RunAsync("approve"))!["requests"]!.AsArray().Single()!;
+        var states = request["sections"]!.AsArray().Select(section => $"{section!["kind"]} {section["state"]}");
+        Assert.Equal(["job pending", "code denied"], states);
+    }
+
+    private static async Task DenyOnlyTheCodeAsync(IPage page)
+    {
+        await page.Locator("#sections li", new() { HasText = "The code" }).GetByText("Deny only this").ClickAsync();
+        await SaysAsync(page.Locator("#consequence"), "every other job with this code");
+        await page.GetByText("Yes, deny").ClickAsync();
+        await CountsAsync(page.Locator("#sections .chip:text-is('Denied')"), 1);
     }
 }

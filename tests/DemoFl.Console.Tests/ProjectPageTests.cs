@@ -56,7 +56,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         var log = (await _sites.RunAsync("node log --state state")).Split('\n').Select(line => JsonNode.Parse(line)!);
         var own = log.Where(line => $"{line["by"]}" == "maria").ToArray();
         Assert.Equal(
-            ["narrowed", "emptied", "approved", "narrowed", "emptied", "denied", "denied"],
+            ["narrowed", "emptied", "approved", "narrowed", "emptied", "ended", "ended"],
             own.Select(line => $"{line["outcome"]}")
         );
         Assert.EndsWith("north.csv: limit on questions: 1", $"{own[3]["name"]}", StringComparison.Ordinal);
@@ -96,7 +96,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
 
         await LookAtTextAsync("narrow");
         await ClickAsync("Save these terms");
-        var request = _page.Locator("#request .terms");
+        var request = _page.Locator("#request");
         await SaysAsync(request, "these terms hold instead: analysts: admin; columns: ");
         await SaysAsync(request, "work: studies and functions; last day: 2998-06-30 (UTC); free numbers and formulas as arguments: no;");
         await SaysAsync(request, "limit on rounds: 10.");
@@ -123,6 +123,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await SaysAsync(Approved, "Questions1 of 200 used");
         await SaysAsync(Approved, "Rounds of training0 of 10 usedNarrowed from: 10,000");
         await SaysAsync(Approved.Locator(".findings"), TrialSites.Column);
+        await SaysAsync(Approved.Locator(".refused"), "does not have the column 'marker' here");
         await LookAtTextAsync("projects");
     }
 
@@ -214,6 +215,9 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         await ClickAsync("Yes, end it");
         await CountsAsync(_page.Locator(".project .chip:text-is('Ended')"), 2);
         await CountsAsync(_page.Locator(".project .buttons button"), 0);
+        await _page.Locator("nav").GetByText("Decisions").ClickAsync();
+        await CountsAsync(_page.Locator("#list .chip:text-is('Ended')"), 2);
+        await SaysAsync(_page.Locator("#panels"), "Ended by maria");
 
         await _sites.SubmitAsync("late", "project: 1\ntask: table-one\ncolumns: [arm]");
         await SaysAsync(JobNamed("late"), "failed");

@@ -27,6 +27,14 @@ internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, 
         var summary = request.Summary!;
         List<string> remarks = [];
         List<string> details = [.. request.Details];
+        if (RefusedTasks is not [])
+        {
+            string tasks = RequestWords.List(RefusedTasks, words: 3);
+            remarks.Add($"Your policy refuses its {tasks}, even if you approve.");
+            string remedy = "Such jobs fail until your policy lists their tasks under subjects, and training until it also accepts that.";
+            details.AddRange(ProjectWords.Section("Your policy refuses these tasks of the project:", [.. RefusedTasks, remedy]));
+        }
+
         if (new EarlierSets(log).FindingFor(_terms.Name, _terms.Sites, _terms.MinSites) is not null)
         {
             remarks.Add("Its sites differ from an earlier job's, so you will be asked about that.");
@@ -35,13 +43,6 @@ internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, 
         if (!RunsFunctions && _terms.Scope.Work.Contains(ProjectWork.Functions))
         {
             remarks.Add("Its site functions fail until you set --code-python or --code-rscript.");
-        }
-
-        if (RefusedTasks is not [])
-        {
-            remarks.Add($"Your policy refuses its {RequestWords.List(RefusedTasks, words: 3)}, even if you approve.");
-            string remedy = "Such jobs fail until you list their tasks under subjects, and training until you also accept it.";
-            details.AddRange(ProjectWords.Section("Your policy refuses these tasks of the project:", [.. RefusedTasks, remedy]));
         }
 
         if (source is not null && table is not null)
@@ -57,8 +58,8 @@ internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, 
         {
             string state = $"{earlier.Decision.State}".ToLowerInvariant();
             string[] changes = ChangesFrom(earlier);
-            string listed = RequestWords.Clipped(string.Join("; ", changes.DefaultIfEmpty("nothing within your narrowed terms")), words: 16);
-            summary = summary with { Changed = $"Since the version that you {state}: {listed}" };
+            string listed = changes is [] ? "nothing within your narrowed terms" : string.Join("; ", changes);
+            summary = summary with { Changed = $"Since the version that you {state}: {RequestWords.Clipped($"{listed}.", words: 16)}" };
             const string Lasting = "Your narrowed terms and the questions that you have denied hold for this version too.";
             details.InsertRange(0, ProjectWords.Section($"Changed since the version that you {state}:", [.. changes, Lasting]));
         }

@@ -18,11 +18,12 @@ internal static class ProjectWords
         string waiting = terms.Schema is null
             ? "Code and changed sites still wait for you, but your node cannot notice changed data."
             : "High risks, code, and changed tables or sites still wait for you.";
+        string pair = terms.MinSites == TwoSites.Count ? " The other site can compute yours." : "";
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
         {
             Answers =
                 $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} in {terms.Name} unasked. "
-                + $"The server's users get totals of {sites} sites.",
+                + $"The server's users get totals of {sites} sites.{pair}",
             Also = $"{waiting} You can narrow or end the project at any time.",
         };
         string[] details =
@@ -36,7 +37,7 @@ internal static class ProjectWords
         return terms.Request with
         {
             Purpose = terms.Purpose,
-            Summary = terms.MinSites == TwoSites.Count ? summary with { Also = $"{TwoSites.Finding.Text} {summary.Also}" } : summary,
+            Summary = pair is "" ? summary : summary with { Also = $"{TwoSites.Finding.Text} {summary.Also}" },
             Details = details,
         };
     }

@@ -34,7 +34,14 @@ internal sealed class SignInCall
 }
 
 /// <summary>A decision, with the digest, the state and the <see cref="RequestView.Narrowing"/> that the steward saw.</summary>
-internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "", string Narrowing = "");
+internal sealed record DecisionCall(string Digest, string State, string Action, string Note = "", string Narrowing = "")
+{
+    /// <summary>The <see cref="RequestView.SectionStates"/> that the steward saw.</summary>
+    public string? SectionStates { get; init; }
+
+    /// <summary>The ID of the one section to decide; null for the whole request.</summary>
+    public string? Section { get; init; }
+}
 
 /// <summary>A project's new scope, with the digest and the <see cref="RequestView.Narrowing"/> that the steward saw.</summary>
 internal sealed record NarrowCall(string Digest, string Narrowing, ProjectScope Scope);
@@ -84,12 +91,21 @@ internal sealed record RequestView(
     /// <summary>Identifies the owner's scope of a project, which the digest does not cover; empty if there is none.</summary>
     public string Narrowing { get; init; } = "";
 
+    /// <summary>Its sections, the lead among them; empty if there is only one.</summary>
+    public required SectionView[] Sections { get; init; }
+
+    /// <summary>The decisions on those, which the digest does not cover; null if there is only one.</summary>
+    public required string? SectionStates { get; init; }
+
+    public static string? StatesOf(Request request) =>
+        request.Sections is [_] ? null : string.Join(' ', request.Sections.Select(section => section.State));
+
     public static string NarrowingOf(Decision decision) => decision.Narrowed is { } scope ? Ask.IdOf(scope.ToJson()) : "";
 
     public static RequestView Of(ShownRequest shown, bool withDetails)
     {
         var request = shown.Ask;
-        var text = shown.Difference is { } difference ? RepeatedRequest.WithWhole(difference, shown.Text) : shown.Text;
+        var text = RepeatedRequest.WithWhole(shown);
         text = withDetails ? text : text with { Details = [] };
         string title = TitleOf(request);
         string author = RequestWords.Plain(request.Author);
@@ -112,6 +128,8 @@ internal sealed record RequestView(
         )
         {
             Narrowing = NarrowingOf(shown.Decision),
+            Sections = shown.Request.Sections is [_] ? [] : Array.ConvertAll(shown.Request.Sections, SectionView.Of),
+            SectionStates = StatesOf(shown.Request),
         };
     }
 
@@ -130,6 +148,17 @@ internal sealed record RequestView(
             { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
             _ => [],
         };
+}
+
+/// <summary>A section of a request, on which a steward can decide alone.</summary>
+internal sealed record SectionView(string Id, string Kind, string Name, string State, bool IsOptional)
+{
+    public static SectionView Of(FiledSection section)
+    {
+        var ask = section.Ask;
+        string column = ask.Kind == AskKind.Person ? $": '{RequestWords.Clipped(ask.Terms, words: 4)}'" : "";
+        return new(ask.Id, ask.Kind, WholeRequest.NameOf(ask) + column, ShownRequest.NameOf(section.State), ask.IsOptional);
+    }
 }
 
 /// <summary>A card that only informs.</summary>

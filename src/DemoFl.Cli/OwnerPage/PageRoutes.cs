@@ -135,6 +135,7 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         }
 
         var shown = Requests(problems: []).Find(IsAsSeen);
+        shown = call.Section is null ? shown : shown?.Alone(call.Section);
         shown = shown is null ? null : shown with { Decider = steward };
         var decided = call.Action switch
         {
@@ -150,7 +151,10 @@ internal sealed class PageRoutes(RunningNode node, PageSessions sessions)
         }
 
         bool IsAsSeen(ShownRequest seen) =>
-            seen.Digest == call.Digest && seen.StateName == call.State && RequestView.NarrowingOf(seen.Decision) == call.Narrowing;
+            seen.Digest == call.Digest
+            && seen.StateName == call.State
+            && RequestView.NarrowingOf(seen.Decision) == call.Narrowing
+            && RequestView.StatesOf(seen.Request) == call.SectionStates;
     }
 
     private ProjectRoutes ProjectsFor(string steward)

@@ -15,6 +15,7 @@ namespace DemoFl.Cli.OwnerPage;
 internal sealed record ProjectView(string Digest, string Name, string State, ProjectScope Proposed, ProjectScope Scope)
 {
     private const string AboutFindings = "Your node has let these questions pass, because the project accepts medium risks.";
+    private const string AboutRefusals = "Your node has refused these jobs without asking you. You can widen terms that you have narrowed.";
 
     /// <inheritdoc cref="RequestView.Narrowing"/>
     public required string Narrowing { get; init; }
@@ -34,6 +35,9 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
 
     public required Panel Findings { get; init; }
 
+    /// <summary>The newest jobs that its terms or limits have refused.</summary>
+    public required Panel Refused { get; init; }
+
     /// <summary>The content of its workspace in words; null if it stores nothing at the sites.</summary>
     public required string? Workspace { get; init; }
 
@@ -51,6 +55,9 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
             Workspace = stewarded.ReadWorkspace()?.Describe(project.Scope),
             Findings = Panel.Read("Findings that have passed unasked", AboutFindings, () =>
                 project.ReadFindings().Select(EntryOf).Reverse()
+            ),
+            Refused = Panel.Read("Refused by your terms and limits", AboutRefusals, () =>
+                project.ReadRefusals().Select(EntryOf).Reverse()
             ),
         };
     }
@@ -92,11 +99,11 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
         return limits.Select(limit => new LimitView(limit.Noun, counts?[limit.Noun]));
     }
 
-    private static PanelEntry EntryOf(Privacy.AskedQuestion asked) =>
-        new(RequestWords.Plain(asked.Text), RequestWords.Plain(asked.Finding!), RequestWords.Plain($"Asked by {asked.Author}."))
-        {
-            Time = asked.Time,
-        };
+    private static PanelEntry EntryOf(AskedQuestion asked)
+    {
+        string[] lines = [asked.Finding ?? $"{Prose.Capitalised(asked.Refusal)}.", $"Asked by {asked.Author}."];
+        return new PanelEntry(RequestWords.Plain(asked.Text), Array.ConvertAll(lines, RequestWords.Plain)) { Time = asked.Time };
+    }
 }
 
 /// <summary>A term at this site. <paramref name="Proposed"/> is null unless the owner has narrowed it.</summary>

@@ -26,7 +26,7 @@ internal static class CodeRequest
             ? new RequestSummary(finding, "The part of the dataset that each job asks for", Columns: [])
             {
                 Answers = "The analyst and the server's users get the functions' results.",
-                Also = "Approval covers this version of the code. Each job that calls it needs an approval too, or an approved project.",
+                Also = "Approval covers this version of the code, also in later jobs. Outside a project, you still decide on each job.",
             }
             : new RequestSummary(finding, "The whole dataset", Columns: [])
             {

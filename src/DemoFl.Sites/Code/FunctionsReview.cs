@@ -87,7 +87,7 @@ internal sealed class FunctionsReview(SiteSettings host, FunctionsOffer job)
 
         yield return job.Code is null
             ? "The job calls this party's own functions."
-            : $"The job calls the functions of code {job.Code.Hash[..12]}, which needs an approval of its own.";
+            : $"The job calls the functions of code {job.Code.Hash[..12]}.";
         yield return "A total to which only your site contributes is your site's own. The analyst learns if your site fails or is slow.";
         yield return "Your node enforces the limits, and counts failed and cancelled calls too. Revoking your approval ends the job.";
         if (offer.IsRestricted)

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Diagnostics;
 using DemoFl.Cli.Configuration;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -17,7 +16,7 @@ internal sealed class ApproveCommand
 
     private readonly Argument<string?> _id = new("ID")
     {
-        Description = "The number or ID of the request to approve. Without it, or with a table's path instead, the requests are listed.",
+        Description = "The number or ID of a request, or a section's ID. Without it, or with a table's path, the requests are listed.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<bool> _show = new("--show") { Description = "Only show the request." };
@@ -25,7 +24,7 @@ internal sealed class ApproveCommand
         "--wait",
         "Wait up to this long, such as 5m, for the request to --show, or without an ID for any pending request."
     );
-    private readonly Option<bool> _deny = new("--deny") { Description = "Deny the request." };
+    private readonly Option<bool> _deny = new("--deny") { Description = "Deny the request. Its other sections are not denied." };
     private readonly Option<string?> _note = new("--note")
     {
         HelpName = "TEXT",
@@ -48,8 +47,9 @@ internal sealed class ApproveCommand
         var command = new Command(
             "approve",
             """
-            List, show, approve, deny or revoke what analysts have asked of your data: projects, jobs, study plans, cohorts, single
-            questions, filters, a job's code, and a schema's reading of columns; also a roster's new members.
+            List, show, approve, deny or revoke what analysts have asked of your data, and a roster's new members.
+            A job has one request. Its sections are the job, plan or project, new code, and options such as your site's own figures.
+            Approving the request approves all sections that you have not denied. To decide on one alone, give its ID from the details.
             A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
 
             Examples:
@@ -85,6 +85,7 @@ internal sealed class ApproveCommand
     /// <summary>Records a decision on the version that the owner has read.</summary>
     public static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
     {
+        var chosen = shown;
         if (state == RequestState.Approved && !IsNumberOf(shown, id) && !shown.Request.WasShown)
         {
             if (shown.Request.HasChangedSinceShown)
@@ -94,10 +95,26 @@ internal sealed class ApproveCommand
 
             // An ID may come from an analyst's message, which says nothing of the options.
             var unread = shown.Request.Sections.Where(section => section.Ask.IsOptional && section.Ask.Id != id);
-            shown = shown with { Request = new Request([.. shown.Request.Sections.Except(unread)]) { Number = shown.Number } };
+            chosen = shown with { Request = new Request([.. shown.Request.Sections.Except(unread)]) { Number = shown.Number } };
         }
 
-        return shown.Decide(state, note) ?? throw Changed(id);
+        var decided = chosen.Decide(state, note) ?? throw Changed(id);
+        return decided with { Outcomes = [.. WholeRequest.Outcomes(shown.After(decided).Request)] };
+    }
+
+    /// <summary>The sections of an ended job keep its number. Only a revocation concerns them all.</summary>
+    private static ShownRequest[] Meant(ShownRequest[] found, string id, RequestState decision)
+    {
+        if (found is not [var first, _, ..] || !IsNumberOf(first, id))
+        {
+            return found;
+        }
+
+        var state = decision == RequestState.Pending ? RequestState.Approved : RequestState.Pending;
+        var meant = Array.FindAll(found, shown => shown.Decision.State == state);
+        return meant is [_] || (meant is not [] && decision == RequestState.Pending)
+            ? meant
+            : throw new CliException($"The job of request {id} has ended, so each section stands alone. List them, and give one's ID.");
     }
 
     private static bool IsNumberOf(ShownRequest shown, string id) => shown.Number is { } number && id == $"{number}";
@@ -162,6 +179,8 @@ internal sealed class ApproveCommand
             List(parsed, found, isChosen: id is not null, table ?? state);
             return;
         }
+
+        found = Meant(found, id, DecisionOf(parsed));
 
         // The same terms have the same ID for every dataset, but reveal something else about each.
         if (

@@ -10,7 +10,7 @@ internal static class RepeatedRequest
     private const string NoLonger = "No longer: ";
 
     /// <summary>A decision never goes without these lines.</summary>
-    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding", "Includes", "Also"];
+    private static readonly string[] AlwaysShown = ["Risk", "From", "Finding", "Also"];
 
     /// <summary>The approved request that this one repeats, or null.</summary>
     public static Ask? EarlierOf(ShownRequest shown)
@@ -23,14 +23,15 @@ internal static class RepeatedRequest
         var decisions = Gate.Decisions(shown.Place, shown.Ask.Kind).OrderBy(decision => decision.Time);
         var approved = decisions.Where(other => other.State is RequestState.Approved or RequestState.Lapsed).Select(other => other.Ask);
         var newestFirst = approved.Where(other => IsAlike(other, shown.Ask)).Reverse();
+        var own = RequestText.Of(shown.Decision);
 
         // Code is compared with its last version, as its files are. An analyst may alternate between jobs, so the closest one counts.
         return shown.Ask.Job is null ? newestFirst.FirstOrDefault() : newestFirst.MinBy(ChangedLines);
 
-        int ChangedLines(Ask other) => Difference(shown.Text, other).Details.Sum(section => section.Lines.Length);
+        int ChangedLines(Ask other) => Difference(own, other).Details.Sum(section => section.Lines.Length);
     }
 
-    /// <summary>The lines in which a request differs from an earlier one, and a line that points to the rest.</summary>
+    /// <summary>The lines in which a request's lead differs from an earlier one, and a line that points to the rest.</summary>
     public static RequestText Difference(RequestText later, Ask earlier)
     {
         var known = RequestText.Of(new Decision(earlier, RequestState.Approved, Time: default));
@@ -59,12 +60,19 @@ internal static class RepeatedRequest
         return new RequestText(later.Risk, [.. summary, .. noLonger, rest], [.. sections]);
     }
 
-    /// <summary>A difference whose details go on with the whole request, for a page that shows details only on demand.</summary>
-    public static RequestText WithWhole(RequestText difference, RequestText whole)
+    /// <summary>The difference, whose details continue with the whole request, for a page that shows details only on demand.</summary>
+    public static RequestText WithWhole(ShownRequest shown)
     {
-        var changed = difference.Details.Select(section => section with { Heading = $"Changed: {section.Heading}" });
-        var firstScreen = new RequestSection("The whole request", Array.ConvertAll(whole.Summary, line => $"{line.Label}: {line.Text}"));
-        return difference with { Details = [.. changed, firstScreen, .. whole.Details] };
+        if (shown.LeadsDifference is not { } own)
+        {
+            return shown.Text;
+        }
+
+        var whole = RequestText.Of(shown.Request);
+        var changed = own.Details.Select(section => section with { Heading = $"Changed: {section.Heading}" });
+        var firstScreen = new RequestSection("The whole request", whole.LinesBeyond([]));
+        var difference = WholeRequest.Around(shown.Request, own) with { Details = [.. changed, firstScreen, .. whole.Details] };
+        return FirstScreen.Fit(difference, shown.Heading);
     }
 
     private static bool IsAlike(Ask one, Ask other)

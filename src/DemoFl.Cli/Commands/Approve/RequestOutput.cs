@@ -23,7 +23,7 @@ internal static class RequestOutput
             foreach (var shown in requests.Where(shown => !inFull(shown)))
             {
                 output.WriteLine($"{shown.Heading} ({shown.Ask.Id})");
-                WriteNote(output, shown);
+                WriteOutcomes(output, shown);
             }
 
             foreach (var shown in requests.Where(inFull))
@@ -53,7 +53,7 @@ internal static class RequestOutput
         }
 
         WriteLabelled(output, "ID", shown.Ask.Id);
-        WriteNote(output, shown);
+        WriteOutcomes(output, shown);
         output.WriteLine();
     }
 
@@ -66,8 +66,9 @@ internal static class RequestOutput
         output.WriteLine($"  {line[..Margin]}{string.Join($"{output.NewLine}  {line[0]}      > ", pieces)}");
     }
 
-    private static void WriteNote(TextWriter output, ShownRequest shown)
+    private static void WriteOutcomes(TextWriter output, ShownRequest shown)
     {
+        Array.ForEach(shown.Outcomes, outcome => output.WriteLine($"  {outcome}"));
         if (shown.Note is not "" and var note)
         {
             output.WriteLine(TextTable.Printable($"  Your note, which every viewer of the server can read: {note}"));

@@ -13,12 +13,17 @@ internal sealed record RequestSection(string Heading, string[] Lines);
 
 /// <summary>A request in words, for the command line and the owner's page. All of it is plain text.</summary>
 /// <param name="Risk">The rank of the worst finding.</param>
-/// <param name="Summary">The first screen, of at most 150 words whatever the analyst has written, and the owner's narrowing.</param>
+/// <param name="Summary">The first screen.</param>
 /// <param name="Details">The rest, with nothing shortened.</param>
 internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSection[] Details)
 {
+    public const string BeforeColumns = "; columns ";
+
     private const string Unstated = "not stated";
     private const string ExactTotals = "The analyst, the server's users and the other sites get exact totals.";
+
+    private static readonly string[] Labels =
+        ["Risk", "Narrowed", "From", "Purpose", "Includes", "Changed", "Data", "Answers", "Finding", "Advice", "Also", "Rest", "More"];
 
     private static readonly RequestSummary Unrated = new(
         new RequestFinding(Risk.Unrated, "This request was stored without a rating.", "Read all details before you decide."),
@@ -26,37 +31,16 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         Columns: []
     );
 
-    /// <summary>The lead's first screen with the worst finding of all sections, and then the details of each.</summary>
-    public static RequestText Of(Request request)
-    {
-        var lead = request.Lead;
-        var own = Of(lead.Decision);
-        FiledSection[] others = [.. request.Sections.Except([lead])];
-        if (others is [])
-        {
-            return own;
-        }
+    /// <summary>All sections of a request. <see cref="FirstScreen"/> shortens the result.</summary>
+    public static RequestText Of(Request request) => WholeRequest.Around(request, Of(request.Lead.Decision));
 
-        var texts = Array.ConvertAll(others, section => Of(section.Decision));
-        var worst = texts.Prepend(own).MaxBy(text => text.Risk)!;
-        var summary = own.Summary.Where(line => line.Label != "Also").Select(line => line.Label is "Risk" or "Finding" or "Advice" ? worst.LineOf(line.Label) : line);
-        var includes = new RequestLine("Includes", $"{string.Join("; ", others.Select(NameOf))}.");
-        List<RequestSection> details = [new("The job itself", own.LinesBeyond([.. summary])), .. own.Details];
-        foreach (var (section, text) in others.Zip(texts))
-        {
-            string alone = $"To decide on this section alone, use its ID, {section.Ask.Id}.";
-            details.Add(new RequestSection($"Section: {NameOf(section)}", [.. text.LinesBeyond(own.Summary), alone]));
-            details.AddRange(text.Details);
-        }
-
-        return new RequestText(worst.Risk, [.. summary, includes], [.. details.Where(section => section.Lines is not [])]);
-    }
-
+    /// <summary>One section.</summary>
     public static RequestText Of(Decision decision)
     {
         var request = decision.Ask;
         var summary = request.Summary ?? Unrated;
-        string columns = summary.Columns is [] ? "" : $"; columns {RequestWords.List(summary.Columns, words: 8)}";
+        string columns = summary.Columns is [] ? "" : BeforeColumns + RequestWords.List(summary.Columns, words: 8);
+        string denied = decision.WasDenied ? "You have denied an earlier version of this." : "";
 
         // A request without a rating has its purpose among the details.
         string noPurpose = request.Summary is null ? "" : Unstated;
@@ -66,7 +50,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
             new("Narrowed", NarrowingOf(decision)),
             new("From", request.Author is "" ? Unstated : RequestWords.Clipped(request.Author, words: 3)),
             new("Purpose", request.Purpose is null or "" ? noPurpose : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
-            new("Changed", decision.WasDenied ? "You have denied an earlier version of this." : summary.Changed ?? ""),
+            new("Changed", $"{denied} {summary.Changed}".Trim()),
             new("Data", summary.Persons + columns),
             new("Answers", request.Summary is { Answers: "" } ? ExactTotals : summary.Answers),
             new("Finding", summary.Worst.Text),
@@ -84,21 +68,18 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
         return new RequestText(summary.Worst.Risk, [.. filledLines], [.. filledSections]);
     }
 
-    private static string NameOf(FiledSection section)
+    /// <summary>The first screen's line with this label. Its text is empty if there is none.</summary>
+    public RequestLine LineOf(string label) => Array.Find(Summary, line => line.Label == label) ?? new RequestLine(label, Text: "");
+
+    /// <summary>Replaces or adds a line of the first screen. An empty text removes it.</summary>
+    public RequestText With(RequestLine changed)
     {
-        string name = section.Ask.Kind switch
-        {
-            AskKind.Code => "a new version of its code",
-            AskKind.Person => $"'{RequestWords.Clipped(section.Ask.Terms, words: 2)}' as the column of persons (optional)",
-            AskKind.Figures => "your site's own figures (optional)",
-            _ => section.Ask.Subject,
-        };
-        return section.State == RequestState.Pending ? name : $"{name}, {ShownRequest.NameOf(section.State)}";
+        var lines = Summary.Where(line => line.Label != changed.Label).Append(changed).Where(line => line.Text is not "");
+        return this with { Summary = [.. lines.OrderBy(line => Array.IndexOf(Labels, line.Label))] };
     }
 
-    private RequestLine LineOf(string label) => Summary.First(line => line.Label == label);
-
-    private string[] LinesBeyond(RequestLine[] shown) => [.. Summary.Except(shown).Select(line => $"{line.Label}: {line.Text}")];
+    /// <summary>The lines of the first screen that another one lacks, each with its label.</summary>
+    public string[] LinesBeyond(RequestLine[] shown) => [.. Summary.Except(shown).Select(line => $"{line.Label}: {line.Text}")];
 
     /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
     private static string NarrowingOf(Decision decision)

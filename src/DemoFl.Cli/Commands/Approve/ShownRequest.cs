@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Privacy;
 using DemoFl.Sites;
@@ -44,10 +43,17 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
     public string Heading =>
         RequestWords.Plain($"{(Number is null ? "" : $"Request {Number} for ")}{Place.Name}: {Ask.Subject} is {StateName}");
 
-    public RequestText Text => RequestText.Of(Request);
+    public RequestText Text => FirstScreen.Fit(RequestText.Of(Request), Heading);
 
     /// <summary>The <see cref="Text"/> without what the owner has approved before; null if the request repeats no other.</summary>
-    public RequestText? Difference => RepeatedRequest.EarlierOf(this) is { } earlier ? RepeatedRequest.Difference(Text, earlier) : null;
+    public RequestText? Difference => LeadsDifference is { } own ? FirstScreen.Fit(WholeRequest.Around(Request, own), Heading) : null;
+
+    /// <summary>The part of that which concerns the lead.</summary>
+    public RequestText? LeadsDifference =>
+        RepeatedRequest.EarlierOf(this) is { } earlier ? RepeatedRequest.Difference(RequestText.Of(Decision), earlier) : null;
+
+    /// <summary>Sentences on what a decision has covered, to print after it.</summary>
+    public string[] Outcomes { get; init; } = [];
 
     public static string NameOf(RequestState state) => $"{state}".ToLowerInvariant();
 
@@ -62,15 +68,20 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
         Array.ConvertAll(new Desk(state).RequestsIn(places), request => new ShownRequest(request, state));
 
     /// <summary>The request if an ID is its own, that section alone if it is a section's, and otherwise null.</summary>
-    public ShownRequest? Named(string id)
-    {
-        if (id == Ask.Id || id == $"{Number}")
-        {
-            return this;
-        }
+    public ShownRequest? Named(string id) => id == Ask.Id || id == $"{Number}" ? this : Alone(id);
 
+    /// <summary>One section as a request of its own; null if none has this ID.</summary>
+    public ShownRequest? Alone(string id)
+    {
         var section = Array.Find(Request.Sections, other => other.Ask.Id == id);
         return section is null ? null : this with { Request = new Request([section]) };
+    }
+
+    /// <summary>The same request, with the decisions on some of its sections.</summary>
+    public ShownRequest After(ShownRequest decided)
+    {
+        var sections = decided.Request.Sections.UnionBy(Request.Sections, section => section.Digest);
+        return this with { Request = new Request([.. sections]) { Number = Number } };
     }
 
     public ShownRequest? Approve() => Decide(RequestState.Approved);
@@ -94,7 +105,8 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
         {
             var ask = section.Ask;
             string subject = ask.Job is { Name: not "" } job ? $"{job.Title}, {job.Name}" : ask.Title;
-            string title = RequestWords.Plain($"Request {Number?.ToString() ?? ask.Id} for {Path.GetFileName(section.Place.Name)}: {subject}");
+            string name = Number?.ToString() ?? ask.Id;
+            string title = RequestWords.Plain($"Request {name} for {Path.GetFileName(section.Place.Name)}: {subject}");
             string outcome = state == RequestState.Pending ? "revoked" : NameOf(state);
             var decision = new OwnerDecision(section.Place.Name, ask.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow());
             return DecisionLog.Make(StateFolder, decision, apply);
@@ -111,7 +123,8 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
             );
         }
 
-        if (CodeReview.SectionIn(Request) is { } code && !new CodeStore(StateFolder, code.Place.Name).WasShown(code.Ask))
+        var code = CodeReview.SectionIn(Request);
+        if (code is not null && !new CodeStore(StateFolder, code.Place.Name).WasShown(code.Ask))
         {
             throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
         }

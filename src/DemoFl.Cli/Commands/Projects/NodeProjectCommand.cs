@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Projects;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Sites;
@@ -11,6 +10,9 @@ namespace DemoFl.Cli.Commands.Projects;
 /// <summary><c>demofl node project</c>: shows an owner each project's use, and narrows or ends one.</summary>
 internal sealed class NodeProjectCommand
 {
+    /// <summary>An analyst can cause any number of refusals. The JSON output has all.</summary>
+    private const int MaxRefusals = 20;
+
     private readonly Argument<string?> _name = new("NAME")
     {
         Description = "The project's name, or the number or ID of its request. Without it, all projects are shown.",
@@ -37,8 +39,8 @@ internal sealed class NodeProjectCommand
         var command = new Command(
             "project",
             """
-            Show the use of each project, with the findings that have passed unasked, or narrow or end one. You can narrow a project
-            before you approve it with `demofl approve`. The node needs no restart.
+            Show the use of each project, with the findings that have passed unasked and the jobs that its terms have refused, or narrow
+            or end one. You can narrow a project before you approve it with `demofl approve`. The node needs no restart.
 
             Examples:
               demofl node project --config node.yaml
@@ -116,12 +118,14 @@ internal sealed class NodeProjectCommand
         string heading = TextTable.Printable(
             $"{project.Decision.Ask.Title} (request {shown.Number}) for {shown.Place.Name} is {StateOf(stewarded)}"
         );
-        var refusals = project.ReadRefusals().Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Refusal}");
+        var refused = project.ReadRefusals();
+        var refusals = refused.TakeLast(MaxRefusals).Select(asked => $"{asked.Time:u} {asked.Author}, {asked.Text}: {asked.Refusal}");
+        string newest = refused.Length > MaxRefusals ? $" (the newest {MaxRefusals} of {refused.Length:N0})" : "";
         string[] lines =
         [
             .. ProjectWords.Section(heading, terms),
             .. ProjectWords.Section("Findings that have passed unasked:", findings),
-            .. ProjectWords.Section("Refused by your terms and limits:", refusals),
+            .. ProjectWords.Section($"Refused by your terms and limits{newest}:", refusals),
         ];
         Array.ForEach(lines, output.WriteLine);
     }
@@ -169,7 +173,10 @@ internal sealed class NodeProjectCommand
     private static StewardedProject[] Find(string state, string? name)
     {
         var all = StewardedProject.In(ShownRequest.In(state, new ApprovalPlaces(state).All()));
-        return Array.FindAll(all, found => found.Project.Terms.Name == name || name is null || name == found.Project.Id || name == $"{found.Shown.Number}");
+        return name is null ? all : Array.FindAll(all, IsNamed);
+
+        bool IsNamed(StewardedProject found) =>
+            name == found.Project.Terms.Name || name == found.Project.Id || name == $"{found.Shown.Number}";
     }
 
     /// <summary>Ending covers every version of a name, because an earlier one that stayed approved would let the analyst go on.</summary>

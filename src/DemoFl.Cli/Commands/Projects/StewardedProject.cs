@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Sites;
@@ -24,8 +23,11 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
         ];
 
     /// <summary>Its state for the owner: pending, withdrawn, approved, denied, ended or expired.</summary>
-    public string StateAt(DateTimeOffset now) =>
-        Project.Scope.HasEndedAt(now) && Project.Decision.State != RequestState.Ended ? "expired" : ShownRequest.NameOf(Project.Decision.State);
+    public string StateAt(DateTimeOffset now)
+    {
+        var state = Project.Decision.State;
+        return Project.Scope.HasEndedAt(now) && state != RequestState.Ended ? "expired" : ShownRequest.NameOf(state);
+    }
 
     /// <summary>Changes the scope within the proposed terms. That holds for running jobs too, from their next answer.</summary>
     /// <param name="changes">Each <c>key=value</c>, with one of <see cref="ProjectFile.OwnerKeys"/>.</param>

@@ -13,8 +13,8 @@ function sectionOf({ heading, lines }) {
   return section
 }
 
-export function codeOf({ kind, digest }) {
-  if (kind !== 'code') return []
+export function codeOf({ kind, digest, sections }) {
+  if (kind !== 'code' && !sections.some(section => section.kind === 'code')) return []
   const place = html('div', { id: 'code', text: 'Loading the code…' })
   call('GET', `api/code?open=${digest}`).then(
     sections => place.replaceChildren(...sections.map(sectionOf)),

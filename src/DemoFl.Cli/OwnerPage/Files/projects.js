@@ -1,4 +1,4 @@
-// Each project with its terms, its use and its findings, and ending one.
+// Each project with its terms, its use, its findings and its refusals, and ending one.
 
 import { html, keyed } from '../console/draw.js'
 import { call } from '../pages/api.js'
@@ -15,11 +15,11 @@ export const LIMITS = {
   rounds: { key: 'rounds', name: 'Rounds of training', about: 'Each round of training, trees or evaluation counts once.' },
 }
 
-const STATES = { ...CHIPS, ended: ['ended', 'Ended'], expired: ['ended', 'Past its last day'] }
+const STATES = { ...CHIPS, expired: ['ended', 'Past its last day'] }
 
 const NONE = 'No analyst has proposed a project to your site. You approve a project once, and its jobs then run within its terms.'
 const END = 'Your node ends its running jobs, and refuses new ones. Answers that were sent stay with the analysts. '
-  + 'You can approve it again under Decisions.'
+  + 'You can revoke this under Decisions, and approve it again.'
 
 const WORKSPACE = 'The project’s code has derived this from your data. Your node removes it 30 days after the project’s end.'
 const EMPTY = 'Your node deletes these files and columns, and ends the jobs that use them. The analysts can compute them again.'
@@ -44,9 +44,9 @@ function useOf({ noun, used }, { scope, proposed }) {
     limit < proposed.limits[key] ? html('small', { text: `Narrowed from: ${numberText(proposed.limits[key])}` }) : '')
 }
 
-function findingsOf({ findings: { title, about, entries } }) {
-  if (entries.length === 0) return html('p', { class: 'entry findings', text: 'No finding has passed unasked.' })
-  const list = html('details', { class: 'entry findings' },
+function listOf({ title, about, entries }, name, none) {
+  if (entries.length === 0) return html('p', { class: `entry ${name}`, text: none })
+  const list = html('details', { class: `entry ${name}` },
     html('summary', { text: title }), html('p', { class: 'about', text: about }), ...entries.map(entryOf))
   list.open = entries.length <= 3
   return list
@@ -86,7 +86,8 @@ function cardOf(project, request) {
       html('p', { class: 'warning', text: project.problem ? `The node cannot read the use. ${project.problem}` : '' }),
       html('ul', { class: 'use' }, ...project.limits.map(limit => useOf(limit, project)))),
     workspaceOf(project),
-    findingsOf(project),
+    listOf(project.findings, 'findings', 'No finding has passed unasked.'),
+    listOf(project.refused, 'refused', 'Your terms and limits have refused no job.'),
     actionsOf(project))
 }
 

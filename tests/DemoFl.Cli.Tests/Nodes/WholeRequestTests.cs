@@ -1,0 +1,174 @@
+using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
+using DemoFl.JobCode;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Sites;
+using DemoFl.Storage;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>The first screen of a request with several sections is short, and true of all of them.</summary>
+public sealed class WholeRequestTests : FolderTests
+{
+    private static readonly string Flood = string.Join(' ', Enumerable.Range(0, 100).Select(word => $"w{word}"));
+    private static readonly string[] Names = [.. Enumerable.Range(0, 9).Select(name => $"n{name} {Flood}")];
+    private static readonly Ask Figures = SiteOwner.RequestOf("figures", "A table", "250 of your 300 persons", Names);
+    private static readonly Ask Person = new(AskKind.Person, "patient number in the ward", "The column that identifies a person");
+
+    private readonly OwnerTableSource _source;
+
+    public WholeRequestTests()
+    {
+        _source = new DataSource(Folder.Write("my table.csv", "age\n1\n"), new DataPartition(), DatasetLimits.None, Folder.Path).TableOf(0);
+    }
+
+    [Fact]
+    public async Task Show_PlanWithEverySection_KeepsEachFindingAndTheOwnFiguresWithin150Words()
+    {
+        foreach (var (index, kind) in Enum.GetValues<FindingKind>().Index())
+        {
+            var worst = FindingWords.Worst([new(kind, [Flood], Names, 2) { Rows = [1, 2] }])!;
+            File($"{kind}", OfTable(PlanWith(worst)), OfTable(Figures), OfTable(Person));
+
+            var (screen, details) = await ShowAsync(index + 1);
+
+            Assert.Contains(worst.Text, screen, StringComparison.Ordinal);
+            Assert.Matches("Includes .*own figures .*Answers .* 9 questions. Your site's own figures leave too", screen);
+            Assert.Contains("identifies persons (optional).", screen, StringComparison.Ordinal);
+            Assert.Contains("You approved an earlier version.", screen + details, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public async Task Show_HarmlessPlanWithOwnFigures_HasTheirRiskUntilTheyAreDenied()
+    {
+        File("run", OfTable(PlanWith(FindingWords.None)), OfTable(Figures));
+        var (withFigures, _) = await ShowAsync(1);
+
+        await ApproveAsync(Figures.Id, "--deny");
+        var (without, _) = await ShowAsync(1);
+
+        Assert.Matches("Risk MEDIUM .* compared with the others by name.* deny that section first", withFigures);
+        Assert.Matches(@"is pending Risk LOW .* own figures \(denied\)", without);
+        Assert.DoesNotContain("leave too", without, StringComparison.Ordinal);
+        Assert.Contains("Your site's own figures: denied.", await ApproveAsync("1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Show_NarrowedProjectsNewVersion_KeepsTheChangeAndThePolicysRefusalWithin150Words()
+    {
+        ProjectWork[] work = [ProjectWork.Studies, ProjectWork.Training];
+        var scope = new ProjectScope(Names, work, Names, new DateOnly(2999, 12, 31), Risk.Medium, false, new(200, 9, 9, 9, 900));
+        var terms = new ProjectTerms("trial", Flood, Names, MinSites: 2, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
+        var first = Propose(terms);
+        await ApproveAsync("1");
+        OwnedProject.Find(_source.Place, first.Id)!.Narrow(scope with { Analysts = Names[..5], Risk = Risk.Low });
+
+        Propose(terms with { Sites = Names[1..], Purpose = $"{Flood} again" }, OfTable(Person));
+        var (screen, details) = await ShowAsync(2);
+
+        string[] parts =
+        [
+            "Your narrower terms hold instead.",
+            "Changed Since the version that you approved: sites: n1",
+            "The other site can compute yours.",
+            "can expose one person's values",
+            "Your policy refuses its cox, survival, trees and 3 more, even if you approve.",
+        ];
+        Assert.All(parts, part => Assert.Contains(part, screen, StringComparison.Ordinal));
+        Assert.Matches("^Continued from above: .* highest risk that passes unasked: low.* narrow or end the project", details);
+    }
+
+    [Fact]
+    public async Task Decide_JobWithCode_SaysWhatTheDecisionCovers()
+    {
+        var code = FileJobWithCode();
+        var (screen, details) = await ShowAsync(1);
+
+        string denied = await ApproveAsync("1", "--deny");
+        await ApproveAsync("1", "--revoke");
+        string approved = await ApproveAsync("1");
+
+        Assert.Matches("job 7 is pending Risk HIGH .* Includes New code, .* at most 20 calls.* Approved code is trusted", screen);
+        Assert.Matches($"^The job alone: .* Small counts.* decides it alone: {code.Id}.* def total", details);
+        Assert.Contains($"The code: not denied, so another job can ask again. To deny it: demofl approve {code.Id} --deny", denied);
+        Assert.Contains("The job: approved. The code: approved, also for later jobs.", approved, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Decide_NumberOfAnEndedJobsSections_RevokesThemButDeniesNone()
+    {
+        File("run", OfTable(PlanWith(FindingWords.None)), OfTable(Figures));
+        await ApproveAsync("1");
+        new NodeRequests(Folder.Path, "north", _ => { }).Close((_, _) => true);
+
+        const string Message = "The job of request 1 has ended, so each section stands alone. List them, and give one's ID.";
+        await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, Message);
+        await ApproveAsync("1", "--revoke");
+
+        Assert.Equal([RequestState.Pending, RequestState.Pending], _source.Approvals.All.Select(decision => decision.State));
+    }
+
+    private static Ask PlanWith(RequestFinding worst) =>
+        new(AskKind.Plan, worst.Text, Flood)
+        {
+            Author = Flood,
+            Purpose = Flood,
+            Summary = new RequestSummary(worst, DisclosurePreview.Uncounted, Names)
+            {
+                Answers = "The analyst, the server's users and the remaining 3 sites get exact totals for 9 questions.",
+                Also = "2 lesser findings. 2 questions will probably fail. You approved an earlier version.",
+            },
+        };
+
+    private static string OneLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+
+    private Section OfTable(Ask ask) => new(_source.Place, ask);
+
+    private void File(string run, params Section[] sections) =>
+        new Gate { Job = new AskingJob(run, Number: 7), Requests = new NodeRequests(Folder.Path, "north", _ => { }) }.Decide(sections);
+
+    private Ask Propose(ProjectTerms terms, params Section[] others)
+    {
+        var grant = new ProjectGrant(terms, () => _source.Place, new AskedQuestion("", "", "", ""), TimeProvider.System);
+        var review = new ProjectReview(grant, _source, source: null, table: null)
+        {
+            RunsFunctions = false,
+            RefusedTasks = ["cox", "survival", "trees", "histogram", "regression", "validate"],
+        };
+        var ask = review.ToRequest() with { Author = Flood };
+        File(ask.Id, [OfTable(ask), .. others]);
+        return ask;
+    }
+
+    private Ask FileJobWithCode()
+    {
+        Directory.CreateDirectory(Folder["code"]);
+        Folder.Write("code/sites.py", "def total(table): pass");
+        var archive = CodeArchive.Load(Folder["code"]);
+        var store = new CodeStore(Folder.Path, _source.Place.Name);
+        store.Keep(archive);
+        var code = CodeRequest.Of(archive, new V1.JobBrief(), new CodeSettings());
+        var finding = new RequestFinding(Risk.Medium, "Small counts are not suppressed.", "Approve if you trust the analyst.");
+        var job = new JobRequest("01", "run", 7, "", "functions", Flood, Flood, "", Names, [], [])
+        {
+            Summary = new RequestSummary(finding, "250 of your 300 persons", Names, "The server's users get at most 20 calls."),
+        };
+        File("run", new Section(ConsentPlace.OfJobs(Folder.Path, "north"), Ask.OfJob(job)), new Section(store.Place, code), OfTable(Person));
+        return code;
+    }
+
+    private async Task<string> ApproveAsync(params string[] args) =>
+        OneLine((await ApproveCommand.Create().RunAsync([.. args, "--state", Folder.Path])).Item1);
+
+    private async Task<(string Screen, string Details)> ShowAsync(int number)
+    {
+        var (output, _) = await ApproveCommand.Create().RunAsync($"{number}", "--show", "--state", Folder.Path);
+        string[] parts = Array.ConvertAll(output.ReplaceLineEndings("\n").Split("\n\n", 2), OneLine);
+        Assert.InRange(parts[0].Split(' ').Length, 1, 149);
+        return (parts[0], parts[1]);
+    }
+}
