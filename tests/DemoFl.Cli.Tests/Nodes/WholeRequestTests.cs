@@ -22,8 +22,11 @@ public sealed class WholeRequestTests : FolderTests
 
     public WholeRequestTests()
     {
-        _source = new DataSource(Folder.Write("my table.csv", "age\n1\n"), new DataPartition(), DatasetLimits.None, Folder.Path).TableOf(0);
+        string table = Folder.Write("my table.csv", "age\n1\n");
+        _source = new DataSource(table, new DataPartition(), DatasetLimits.None, Folder.Path).TableOf(0);
     }
+
+    private NodeRequests Node => new(Folder.Path, "north", _ => { });
 
     [Fact]
     public async Task Show_PlanWithEverySection_KeepsEachFindingAndTheOwnFiguresWithin150Words()
@@ -61,7 +64,8 @@ public sealed class WholeRequestTests : FolderTests
     public async Task Show_NarrowedProjectsNewVersion_KeepsTheChangeAndThePolicysRefusalWithin150Words()
     {
         ProjectWork[] work = [ProjectWork.Studies, ProjectWork.Training];
-        var scope = new ProjectScope(Names, work, Names, new DateOnly(2999, 12, 31), Risk.Medium, false, new(200, 9, 9, 9, 900));
+        var limits = new ProjectCounts(Questions: 200, Rounds: 900);
+        var scope = new ProjectScope(Names, work, Names, new DateOnly(2999, 12, 31), Risk.Medium, FreeArguments: false, limits);
         var terms = new ProjectTerms("trial", Flood, Names, MinSites: 2, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
         var first = Propose(terms);
         await ApproveAsync("1");
@@ -94,7 +98,7 @@ public sealed class WholeRequestTests : FolderTests
 
         Assert.Matches("job 7 is pending Risk HIGH .* Includes New code, .* at most 20 calls.* Approved code is trusted", screen);
         Assert.Matches($"^The job alone: .* Small counts.* decides it alone: {code.Id}.* def total", details);
-        Assert.Contains($"The code: not denied, so another job can ask again. To deny it: demofl approve {code.Id} --deny", denied);
+        Assert.Matches($"The code: not denied, so another job can ask again. To deny it: demofl approve {code.Id} --deny", denied);
         Assert.Contains("The job: approved. The code: approved, also for later jobs.", approved, StringComparison.Ordinal);
     }
 
@@ -103,7 +107,7 @@ public sealed class WholeRequestTests : FolderTests
     {
         File("run", OfTable(PlanWith(FindingWords.None)), OfTable(Figures));
         await ApproveAsync("1");
-        new NodeRequests(Folder.Path, "north", _ => { }).Close((_, _) => true);
+        Node.Close((_, _) => true);
 
         const string Message = "The job of request 1 has ended, so each section stands alone. List them, and give one's ID.";
         await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, Message);
@@ -128,8 +132,11 @@ public sealed class WholeRequestTests : FolderTests
 
     private Section OfTable(Ask ask) => new(_source.Place, ask);
 
-    private void File(string run, params Section[] sections) =>
-        new Gate { Job = new AskingJob(run, Number: 7), Requests = new NodeRequests(Folder.Path, "north", _ => { }) }.Decide(sections);
+    private void File(string run, params Section[] sections)
+    {
+        var gate = new DemoFl.Consent.Gate { Job = new AskingJob(run, Number: 7), Requests = Node };
+        gate.Decide(sections);
+    }
 
     private Ask Propose(ProjectTerms terms, params Section[] others)
     {
@@ -157,7 +164,8 @@ public sealed class WholeRequestTests : FolderTests
         {
             Summary = new RequestSummary(finding, "250 of your 300 persons", Names, "The server's users get at most 20 calls."),
         };
-        File("run", new Section(ConsentPlace.OfJobs(Folder.Path, "north"), Ask.OfJob(job)), new Section(store.Place, code), OfTable(Person));
+        var ofJob = new Section(ConsentPlace.OfJobs(Folder.Path, "north"), Ask.OfJob(job));
+        File("run", ofJob, new Section(store.Place, code), OfTable(Person));
         return code;
     }
 
