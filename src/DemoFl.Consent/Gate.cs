@@ -64,7 +64,7 @@ internal sealed record Gate
         return new Verdict([.. waiting.Where(objection => objection.Decision.State != RequestState.Approved), .. denials], request);
     }
 
-    /// <summary>The same in a round. If the job waits, the node then leaves the run instead of declining, so that other jobs go on.</summary>
+    /// <summary>The same in a round. If the job waits, the node leaves the run instead of declining, so other jobs go on.</summary>
     public Verdict DecideInRound(params Section[] sections)
     {
         var verdict = Decide(sections);
@@ -170,10 +170,17 @@ internal sealed record Gate
             return false;
         }
 
-        // Another announcement under a job's number ends the approval of the earlier one.
-        store.RemoveAll(other => ask.Job is { } job && other.Ask.Job?.Job == job.Job && other.Ask.Id != ask.Id && !other.IsOver);
+        if (ask.Job is not null)
+        {
+            store.RemoveAll(IsReplaced);
+        }
+
         store.Prune();
         return true;
+
+        // Another announcement under a job's number ends the request or the approval of the earlier one, but not its denial.
+        bool IsReplaced(Decision other) =>
+            other is { IsOver: false, IsRefusal: false } && other.Ask.Job?.Job == ask.Job!.Job && other.Ask.Id != ask.Id;
     }
 
     private bool Stands(Decision? known, Ask ask) =>

@@ -1,3 +1,4 @@
+using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using Microsoft.Extensions.Hosting;
 
@@ -31,9 +32,9 @@ public sealed class EvaluationTests : FolderTests
         using var nodes = await StartAsync(service, Names, "training: false");
 
         int number = await service.Client.SubmitAsync(Job(curves: true));
-        string[] requests = await Task.WhenAll(Names.Select(RequestOfAsync));
+        var requests = await Task.WhenAll(Names.Select(RequestOfAsync));
         Assert.Equal(0, _evaluations);
-        Array.ForEach(requests, request => File.WriteAllText(Path.ChangeExtension(request, "approved"), ""));
+        Assert.All(requests, request => Assert.True(request.Decide(RequestState.Approved)));
         await service.Client.FollowAsync(number, null, InTime);
         var result = await service.Client.DownloadAsync(number);
 
@@ -100,17 +101,17 @@ public sealed class EvaluationTests : FolderTests
         };
     }
 
-    private async Task<string> RequestOfAsync(string name)
+    private async Task<FiledSection> RequestOfAsync(string name)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        string folder = Folder[name, "approvals", name];
+        var place = ConsentPlace.OfJobs(Folder[name], name);
         var inTime = InTime;
-        while (!Directory.Exists(folder) || Directory.GetFiles(folder, "*.json") is [])
+        while (!Gate.Decisions(place, AskKind.Job).Any())
         {
             await timer.WaitForNextTickAsync(inTime);
         }
 
-        return Directory.GetFiles(folder, "*.json").Single();
+        return new FiledSection(place, Gate.Decisions(place, AskKind.Job).Single());
     }
 
     private async Task<IHost> StartAsync(Service service, string[] names, string policy)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Consent;
 using DemoFl.Sdk.Tests.Examples;
 
 namespace DemoFl.Sdk.Tests;
@@ -300,10 +301,10 @@ public sealed class SiteFunctionTests : FolderTests
 
         void Approve()
         {
-            string folder = Folder["keys", "approvals", party.Name];
-            foreach (string request in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [])
+            var place = ConsentPlace.OfJobs(Folder["keys"], party.Name);
+            foreach (var request in Gate.Decisions(place, AskKind.Job).Where(request => request.State == RequestState.Pending))
             {
-                File.WriteAllText(Path.ChangeExtension(request, "approved"), "");
+                Assert.True(new FiledSection(place, request).Decide(RequestState.Approved));
                 approved++;
             }
         }

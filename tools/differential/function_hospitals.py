@@ -63,7 +63,7 @@ class Hospitals(Service):
         self.names = names
         self.gates = pathlib.Path("gates").absolute()
         self.servers = ["server"] if servers == 1 else [f"server-{number}" for number in range(servers)]
-        self._requests = 0
+        self._approved = {}
         self.gates.mkdir()
         os.mkfifo(self.gates / "news")
         self._pipe = self.enter_context(open(os.open(self.gates / "news", os.O_RDWR | os.O_NONBLOCK), "rb", buffering=0))
@@ -93,11 +93,9 @@ class Hospitals(Service):
         return sites
 
     def approve_job(self):
-        """The first job also brings the code, which has a request of its own."""
-        for _ in range(1 if self._requests else 2):
-            self._requests += 1
-            for name in self.names:
-                self.approve(name, self._requests)
+        for name in self.names:
+            self._approved[name] = self.pending_request(name)
+            self.approve(name, self._approved[name]["number"])
 
     def total_power(self, exponent):
         return sum((rows_of(site)[:, 1] ** exponent).sum() for site in range(len(self.names)))

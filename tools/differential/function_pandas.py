@@ -70,9 +70,8 @@ def check_service() -> None:
     with Service() as service:
         start(service)
         with service.analyst.open("code", sites=SITES, **JOB) as sites:
-            for request in (1, 2):
-                for site in SITES:
-                    service.approve(site, request)
+            for site in SITES:
+                service.approve(site)
             check_unlike_sites(sites)
             assert sites.draw(seed=7).equals(rehearsed) and rehearsed["draw"].is_unique
 

@@ -70,7 +70,7 @@ def training(sites: RuntimeSites) -> None:
     hold = sites.gates / "hold-round-3"
     hold.touch()
     job = sites.analyst.submit(sites=sites.names, **keys)
-    sites.approve_requests(1)
+    sites.approve_job()
 
     # The next allocation needs the state of the first two rounds.
     wait_for(lambda: list(Path("bubblewrap").glob("job-code/*/jobs/*/*/state/rounds/3")), "the last round")

@@ -70,8 +70,8 @@ def fail_functions(hospitals, owner):
     assert "core (0, 0)" in details, "crashing code can leave a core dump"
 
 
-def fail_training(hospitals, owner, script, request):
-    folder = pathlib.Path(f"training-{request}")
+def fail_training(hospitals, owner, script, name):
+    folder = pathlib.Path(name)
     folder.mkdir()
     (folder / "train.py").write_text(script)
     header = b'{"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}}'
@@ -79,8 +79,7 @@ def fail_training(hospitals, owner, script, request):
     keys = [f"code={folder}", "start=start.safetensors", "schema=schema.json", f"sites={','.join(hospitals.names)}"]
     failures = len(files_with_the_row(f"{owner}/job-code"))
     hospitals.operate("job", "submit", *[f"--set={key}" for key in keys])
-    for name in hospitals.names:
-        hospitals.approve(name, request)
+    hospitals.approve_job()
     wait_for(lambda: len(files_with_the_row(f"{owner}/job-code")) > failures, "the output in the state folder")
     number = hospitals.operate("job", "list")[-1]["number"]
     with contextlib.suppress(Exception):  # it may have failed already
@@ -89,10 +88,8 @@ def fail_training(hospitals, owner, script, request):
     require_row_only_in_state(owner, "training code that raises")
 
 
-def kill_during_a_call(hospitals, owner, request):
-    hospitals.open()
-    for name in hospitals.names:
-        hospitals.approve(name, request)
+def kill_during_a_call(hospitals, owner):
+    hospitals.open_approved()
     number = str(hospitals.operate("job", "list")[-1]["number"])
     hospitals.start("caller", hospitals.administrator_command("job", "call", number, "hangs", "--returns=1.5"))
     wait_for(lambda: files_with_the_row(f"{owner}/scratch"), "the call to begin")
@@ -113,7 +110,7 @@ def row_canary():
         hospitals.start_servers()
         hospitals.start_nodes()
         fail_functions(hospitals, owner)
-        fail_training(hospitals, owner, TRAINING, request=3)
-        fail_training(hospitals, owner, FAILS_AT_START, request=4)
-        kill_during_a_call(hospitals, owner, request=5)
+        fail_training(hospitals, owner, TRAINING, "training")
+        fail_training(hospitals, owner, FAILS_AT_START, "failing-start")
+        kill_during_a_call(hospitals, owner)
     print("  after failing, crashing and killed code, a row is neither in a node's output nor in the temporary folder")

@@ -67,7 +67,6 @@ class RuntimeSites(Hospitals):
         self._set(runtime_images.podman_variables(self.folder / "engine"))
         self.callback(subprocess.run, ["umount", "--quiet", self.folder / "engine/graph/overlay"], check=False)
         self.callback(output, "podman", "rm", "--all", "--force")
-        self._reviewed: set[str] = set()
         with open("code/sites.py", "a") as code:
             code.write(ATTEMPTS)
         root = self.folder / "image"
@@ -101,23 +100,13 @@ class RuntimeSites(Hospitals):
             self.start_node(name, f"--config={name}.yaml")
 
     def open_approved(self, runtime: str = "study", **keys: Any) -> Any:
-        """The code has a request of its own in the first job of each runtime."""
-        job = self.open(runtime=runtime, **keys)
-        self.approve_requests(1 if runtime in self._reviewed else 2)
-        self._reviewed.add(runtime)
-        return job
-
-    def approve_requests(self, count: int) -> None:
-        for _ in range(count):
-            self._requests += 1
-            for name in self.names:
-                self.approve(name, self._requests)
+        return super().open_approved(runtime=runtime, **keys)
 
     def revoke_job(self) -> None:
         """The first refusals end the job, and with it the requests that the other owners have yet to revoke."""
         for position, name in enumerate(self.names):
             try:
-                self.run("approve", str(self._requests), "--revoke", f"--keys={name}")
+                self.run("approve", str(self._approved[name]["number"]), "--revoke", f"--keys={name}")
             except Violation as refusal:
                 if position == 0 or "has changed or ended" not in str(refusal):
                     raise

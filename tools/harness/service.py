@@ -139,6 +139,11 @@ class Service(contextlib.ExitStack):
         self.run("approve", str(request), f"--keys={keys}")
         return shown
 
+    def pending_request(self, keys: str | Path) -> Event:
+        """Waits for an owner's next request. Its number cannot be predicted, because an ended job's code gets one of its own."""
+        listed = json.loads(self.run("approve", f"--wait={JOB_SECONDS}s", f"--keys={keys}", "--json"))["requests"]
+        return next(request for request in listed if request["state"] == "pending")
+
     def leaders(self) -> list[str]:
         """The latest holder of each slot in the first job. A busy machine may have lost a leader by itself."""
         taken = []

@@ -36,11 +36,9 @@ def drive(service: Service, method: Method, driver: List[str]) -> float:
     # Unlike the service's members, the driver prints to the terminal.
     process = service.enter_context(subprocess.Popen([*driver, *arguments], cwd=service.folder, env=_environment_in(service.folder)))
     service.callback(process.terminate)
-    # The code that comes with a job has a request of its own, before the job's.
-    for number in [1] if method.is_csharp else [1, 2]:
-        for site in method.sites:
-            request = service.approve(f"keys/{site}", number)
-            (service.folder / f"{site}-request-{number}.txt").write_text(request)
+    for site in method.sites:
+        request = service.approve(f"keys/{site}")
+        (service.folder / f"{site}-request-1.txt").write_text(request)
     if process.wait() != 0:
         raise subprocess.CalledProcessError(process.returncode, process.args)
     return time.monotonic() - began

@@ -62,8 +62,12 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     }
 
     /// <summary>Removes the approvals of all other sets of sites, so that a return to one needs a new approval.</summary>
-    public void RetireSitesExcept(Ask adopted) =>
-        Gate.Forget(source.Place, other => other is { Ask.Kind: AskKind.Sites, State: RequestState.Approved } && other.Ask.Id != adopted.Id);
+    public void RetireSitesExcept(Ask adopted)
+    {
+        Gate.Forget(source.Place, other => IsApprovedSet(other) && other.Ask.Id != adopted.Id);
+
+        static bool IsApprovedSet(Decision decision) => decision is { Ask.Kind: AskKind.Sites, State: RequestState.Approved };
+    }
 
     /// <summary>Requires approval of the way in which a job reads the table.</summary>
     /// <param name="reading">The ask for the readings of columns that the owner has not accepted, or null.</param>
@@ -94,7 +98,11 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public bool IsOfOtherProject(string id) => id is not "" && id != source.Project?.Id && OwnedProject.Find(source.Place, id) is not null;
 
     /// <summary>The plan as the owner has approved it, with the version of the table; null without an approval.</summary>
-    public Ask? ApprovedOf(Ask plan) => Gate.GrantOf(source.Place, plan.Id)?.Ask;
+    public Ask? ApprovedOf(Ask plan)
+    {
+        var approved = Gate.GrantOf(source.Place, plan.Id)?.Ask;
+        return approved?.Terms == plan.Terms ? approved : null;
+    }
 
     /// <summary>Asks again about a plan that now reveals more than its owner was told.</summary>
     /// <returns>The refusal; null if the plan's project accepts the new findings.</returns>

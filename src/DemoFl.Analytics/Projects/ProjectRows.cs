@@ -48,7 +48,13 @@ internal sealed class ProjectRows(ProjectTerms terms, ProjectScope scope)
     /// <summary>Returns if there is no project, or it has these fields now. A task that keeps its rows calls this in each round.</summary>
     public static void RequireColumns(ProjectGrant? project, TableSchema schema, IReadOnlyList<int> fields)
     {
-        if (project is not null && new ProjectRows(project.Terms, project.RequireScope()).ObjectionToColumns(schema, fields) is { } objection)
+        if (project is null)
+        {
+            return;
+        }
+
+        var rows = new ProjectRows(project.Terms, project.RequireScope());
+        if (rows.ObjectionToColumns(schema, fields) is { } objection)
         {
             throw project.Refusal(objection);
         }

@@ -17,8 +17,11 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
     public bool IsApproved => Decision.State == RequestState.Approved;
 
     /// <summary>Null unless the decision is on a project whose terms can be read.</summary>
-    public static OwnedProject? Of(ConsentPlace place, Decision? decision) =>
-        decision is { Ask.Kind: AskKind.Project } && ProjectTerms.Find(decision.Ask.Terms) is { } terms ? new(place, decision, terms) : null;
+    public static OwnedProject? Of(ConsentPlace place, Decision? decision)
+    {
+        var terms = decision?.Ask.Kind == AskKind.Project ? ProjectTerms.Find(decision.Ask.Terms) : null;
+        return terms is null ? null : new OwnedProject(place, decision!, terms);
+    }
 
     public static OwnedProject? Find(ConsentPlace place, string id) => Of(place, Gate.LastDecision(place, id));
 

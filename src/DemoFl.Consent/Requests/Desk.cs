@@ -1,6 +1,6 @@
 namespace DemoFl.Consent;
 
-/// <summary>The owner's side of a state folder: her requests, and her decisions. Her commands and her page share it with the node.</summary>
+/// <summary>The owner's side of a state folder: her requests and decisions. Her commands and her page share it with the node.</summary>
 /// <param name="state">The state folder.</param>
 internal sealed class Desk(string state)
 {
@@ -16,7 +16,7 @@ internal sealed class Desk(string state)
         {
             try
             {
-                store.Update(id, found => found?.State == RequestState.Approved ? found with { State = RequestState.Pending, PassedAt = null } : null);
+                store.Update(id, Revoked);
             }
             catch (InvalidDataException e)
             {
@@ -28,6 +28,9 @@ internal sealed class Desk(string state)
         {
             throw damage;
         }
+
+        static Decision? Revoked(Decision? found) =>
+            found?.State == RequestState.Approved ? found with { State = RequestState.Pending, PassedAt = null } : null;
     }
 
     /// <summary>The requests that have a section in one of these places, without numbers. In each place, the oldest comes first.</summary>
@@ -40,7 +43,7 @@ internal sealed class Desk(string state)
         {
             foreach (var decision in new DecisionStore(place).All.Where(IsOwners))
             {
-                var ofJobs = jobs.Where(sections => sections.Any(listed => listed.Folder == place.Folder && listed.Request == decision.Ask.Id));
+                var ofJobs = jobs.Where(sections => sections.Any(listed => listed.Is(place.Folder, decision.Ask.Id)));
                 requests.AddRange(ofJobs.Select(RequestOf).DefaultIfEmpty(new Request([new FiledSection(place, decision)])));
             }
         }
@@ -51,7 +54,9 @@ internal sealed class Desk(string state)
     public Request[] Numbered(Request[] requests)
     {
         var numbers = new RequestNumbers(state).Assign(Array.ConvertAll(requests, request => request.Digest));
-        return Array.ConvertAll(requests, request => request with { Number = numbers.TryGetValue(request.Digest, out int number) ? number : null });
+        return Array.ConvertAll(requests, request => request with { Number = NumberOf(request) });
+
+        int? NumberOf(Request request) => numbers.TryGetValue(request.Digest, out int number) ? number : null;
     }
 
     /// <summary>Records a decision on the version of a request that the owner has read.</summary>

@@ -1,6 +1,6 @@
 namespace DemoFl.Consent;
 
-/// <summary>One node's requests: it keeps each job's sections together, announces them, and withdraws them when the job ends. Thread-safe.</summary>
+/// <summary>Keeps the sections of each job at one node together, announces them, and withdraws them at its end. Thread-safe.</summary>
 /// <param name="state">The state folder.</param>
 /// <param name="node">The node's name.</param>
 /// <param name="announce">Tells the owner of a request that is new or has grown.</param>
@@ -82,9 +82,7 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
 
         var all = _index.Read(node);
         var own = Array.FindAll(all, listed => listed.Run == job.Run);
-        var added = Array.ConvertAll(sections, section =>
-            new ListedSection(job.Run, job.Number, section.Place.Name, section.Place.Folder, section.Ask.Id, section.IsAwaited && job.Number > 0)
-        );
+        var added = Array.ConvertAll(sections, EntryOf);
         var earlier = own.Any(listed => listed.IsPending()) ? own : [];
         var kept = earlier.Where(listed => !added.Any(listed.IsSameAs));
         ListedSection[] request = [.. kept, .. added];
@@ -92,12 +90,20 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
         {
             _index.Write(node, [.. all.Except(own).Concat(request).TakeLast(MaxSections)]);
         }
+
+        ListedSection EntryOf(Section section)
+        {
+            var (place, ask) = section;
+            bool waitsInQueue = section.IsAwaited && job.Number > 0;
+            return new ListedSection(job.Run, job.Number, place.Name, place.Folder, ask.Id, waitsInQueue);
+        }
     }
 
     /// <summary>Returns the request that has a section, and tells the owner if it is new. The caller holds the lock.</summary>
     public Request Announce(Section section, AskingJob? job, bool isNew)
     {
-        var listed = _index.Read(node).Where(other => other.Run == job?.Run).Select(other => other.Find()).OfType<FiledSection>();
+        var ofJob = _index.Read(node).Where(other => other.Run == job?.Run);
+        var listed = ofJob.Select(other => other.Find()).OfType<FiledSection>();
         var own = new FiledSection(section.Place, Gate.LastDecision(section.Place, section.Ask.Id)!);
         var request = new Desk(state).Numbered([new Request([.. listed.DefaultIfEmpty(own)])])[0];
         if (isNew)
@@ -140,7 +146,7 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
         {
             if (decision.State == RequestState.Approved)
             {
-                jobs.Update(decision.Ask.Id, found => found?.State == RequestState.Approved ? found with { State = RequestState.Lapsed } : null);
+                jobs.Update(decision.Ask.Id, Lapsed);
                 continue;
             }
 
@@ -150,6 +156,9 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
 
         _index.Write(node, [.. all.Where(listed => !waitingRuns.Contains(listed.Run) && !IsObsolete(listed))]);
         return withdrawn;
+
+        static Decision? Lapsed(Decision? found) =>
+            found?.State == RequestState.Approved ? found with { State = RequestState.Lapsed } : null;
 
         bool IsOfEndedJob(Decision decision) =>
             decision is { IsRefusal: false, State: not RequestState.Lapsed, Ask.Job: { } job } && hasEnded(job.Run, job.Job);

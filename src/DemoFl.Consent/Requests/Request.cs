@@ -7,6 +7,9 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
 
     public RequestState State => Decision.State;
 
+    /// <summary>Whether the owner has denied it, and the job goes on without it.</summary>
+    public bool IsDeniedOption => Ask.IsOptional && Decision.IsRefusal;
+
     /// <summary>Identifies the place and the content, whatever the decision.</summary>
     public string Digest => Ask.IdOf($"{Place.Name}\n{Ask.Digest}");
 
@@ -25,13 +28,15 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
 
         var store = new DecisionStore(Place);
         string? reason = state == RequestState.Denied && note.Trim() is not "" ? note.Trim() : null;
-        if (!store.Update(Ask.Id, found => IsAsSeen(found) ? found! with { State = state, Note = reason, PassedAt = null, WasDenied = false } : null))
+        if (!store.Update(Ask.Id, found => IsAsSeen(found) ? Decided(found!) : null))
         {
             return false;
         }
 
         store.ForgetShown(Ask.Id);
         return true;
+
+        Decision Decided(Decision found) => found with { State = state, Note = reason, PassedAt = null, WasDenied = false };
     }
 
     /// <summary>Returns whether it was pending. The column of persons concerns the dataset and not a job, so that question stays.</summary>
@@ -44,7 +49,7 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
     private bool IsAsSeen(Decision? found) => found is { State: not RequestState.Lapsed } && found.Ask.Digest == Ask.Digest;
 }
 
-/// <summary>Everything that one job needs of its owner, as she sees it. Each section has a decision of its own, which outlives it.</summary>
+/// <summary>All that one job needs of its owner, as she sees it. Each section has its own decision, which outlives the request.</summary>
 internal sealed record Request
 {
     /// <summary>The kinds in the order in which they speak for a request. All others follow, and the optional ones come last.</summary>
@@ -76,7 +81,7 @@ internal sealed record Request
     {
         get
         {
-            var counted = Sections.Where(section => section is not { Ask.IsOptional: true, Decision.IsRefusal: true });
+            var counted = Sections.Where(section => !section.IsDeniedOption);
             return counted.DefaultIfEmpty(Sections[0]).MinBy(section => Array.IndexOf(States, section.State))!;
         }
     }
@@ -111,7 +116,7 @@ internal sealed record Request
             return [Lead];
         }
 
-        var changed = Sections.Where(section => section.State != decision && section is not { Ask.IsOptional: true, Decision.IsRefusal: true });
+        var changed = Sections.Where(section => section.State != decision && !section.IsDeniedOption);
         return [.. changed.Reverse()];
     }
 

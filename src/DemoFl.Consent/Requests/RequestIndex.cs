@@ -31,7 +31,7 @@ internal sealed class RequestIndex(string state)
         return OwnerBook.AcquireLock(_folder);
     }
 
-    /// <summary>The same for an owner, who must not create a file that the node's user could not open; null if she cannot take it.</summary>
+    /// <summary>The same for an owner, who must not create a file that the node could not open; null if she cannot take it.</summary>
     public FileStream? TryLock()
     {
         try
@@ -56,8 +56,11 @@ internal sealed class RequestIndex(string state)
         }
     }
 
-    public void Write(string node, ListedSection[] sections) =>
-        JsonLines.Replace(PathOf(node), JsonSerializer.SerializeToUtf8Bytes(sections, ConsentJson.Default.ListedSectionArray), isShared: true);
+    public void Write(string node, ListedSection[] sections)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(sections, ConsentJson.Default.ListedSectionArray);
+        JsonLines.Replace(PathOf(node), json, isShared: true);
+    }
 
     private string PathOf(string node) => Path.Combine(_folder, $"{node}.json");
 }
@@ -74,7 +77,9 @@ internal sealed record ListedSection(string Run, uint Job, string Place, string 
     [JsonIgnore]
     public ConsentPlace Address => new(Place, Folder);
 
-    public bool IsSameAs(ListedSection other) => Folder == other.Folder && Request == other.Request;
+    public bool Is(string folder, string id) => Folder == folder && Request == id;
+
+    public bool IsSameAs(ListedSection other) => Is(other.Folder, other.Request);
 
     /// <summary>Null if its decision has gone.</summary>
     public FiledSection? Find() => new DecisionStore(Address).Find(Request) is { } decision ? new FiledSection(Address, decision) : null;

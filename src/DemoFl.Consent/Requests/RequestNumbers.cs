@@ -17,7 +17,8 @@ internal sealed class RequestNumbers(string state)
     private readonly string _path = Path.Combine(state, "request-numbers.json");
 
     /// <summary>The command that shows a request.</summary>
-    public string CommandFor(Request request) => $"`demofl approve {request.Number?.ToString() ?? request.Lead.Ask.Id} --show --state {state}`";
+    public string CommandFor(Request request) =>
+        $"`demofl approve {request.Number?.ToString() ?? request.Lead.Ask.Id} --show --state {state}`";
 
     /// <summary>Numbers the keys that are new, and returns all numbers. If the file cannot be used, owners go by IDs.</summary>
     public Dictionary<string, int> Assign(string[] keys)

@@ -21,7 +21,14 @@ internal sealed class DecisionStore(ConsentPlace place)
     private readonly EarlierDecisions _earlier = new(place.Folder);
 
     /// <summary>All decisions, oldest first.</summary>
-    public IEnumerable<Decision> All => Ids.Select(Find).OfType<Decision>().OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
+    public IEnumerable<Decision> All
+    {
+        get
+        {
+            var decisions = Ids.Select(Find).OfType<Decision>();
+            return decisions.OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
+        }
+    }
 
     public IEnumerable<string> Ids
     {
@@ -93,7 +100,8 @@ internal sealed class DecisionStore(ConsentPlace place)
 
         using var fileLock = Lock();
         Decision[] all = [.. All.OrderBy(decision => decision.Time)];
-        var undecided = all.Where(found => found is { State: RequestState.Pending or RequestState.Withdrawn, WasDenied: false, Narrowed: null });
+        var open = all.Where(found => found.State is RequestState.Pending or RequestState.Withdrawn);
+        var undecided = open.Where(found => found is { WasDenied: false, Narrowed: null });
         var lapsed = all.Where(found => found.State == RequestState.Lapsed);
         foreach (var old in undecided.SkipLast(MaxUndecided).Concat(lapsed.SkipLast(MaxLapsed)))
         {

@@ -33,7 +33,9 @@ internal sealed partial record NodeHost(
     INodeObserver Observer
 ) : SiteSettings(Name, Owner, Data, Trust)
 {
-    /// <summary>In a local run: the parties after the first, with their names and trainers. <see cref="SiteSettings.Count"/> includes them.</summary>
+    /// <summary>
+    /// In a local run: the parties after the first, with their names and trainers. <see cref="SiteSettings.Count"/> includes them.
+    /// </summary>
     public IReadOnlyList<LocalParty> Beside { get; init; } = [];
     public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
     public ServerTrust? TlsAuthority { get; init; }

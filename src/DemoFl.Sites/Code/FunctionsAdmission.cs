@@ -86,10 +86,11 @@ internal sealed class FunctionsAdmission(SiteSettings host, JobConsent consent, 
         var kept = consent.Projects.Workspaces.ColumnsOf(offer);
         var workspace = consent.Projects.Workspaces.ForCode(offer, path);
         var gate = consent.GateWithoutProject(offer);
+        PartyDataset View() => datasets.Find(offer.Dataset)!.With(kept).ViewFor(party, host.MinRows, host.KeepsBook);
         var data = new SiteData
         {
             Handover = HandoverOf(request),
-            Source = () => (datasets.Find(offer.Dataset)!.With(kept).ViewFor(party, host.MinRows, host.KeepsBook) with { Gate = gate }).LoggedSource(),
+            Source = () => (View() with { Gate = gate }).LoggedSource(),
             LastWrite = () => datasets.Find(offer.Dataset)!.LastWrite(),
             DatasetDigest = workspace is null ? null : workspace.Workspace.Digest,
             Offered = request.Schema is null && settings.Service is null ? path : null,

@@ -26,13 +26,15 @@ internal sealed class FunctionsConsent(SiteSettings host, JobConsent consent, Fu
 
     public ProjectGrant? Project => consent.Projects.Of(job.Offer);
 
-    public CodePermit Permit => field ??= new CodePermit(IsApproved, LogStart) { ReadNote = () => consent.NoteOf(job.Offer), Workspace = job.Workspace };
+    public CodePermit Permit =>
+        field ??= new CodePermit(IsApproved, LogStart) { ReadNote = () => consent.NoteOf(job.Offer), Workspace = job.Workspace };
 
     public string[] Disclosures => consent.GrantOf(job.Offer)?.Ask.Disclosures ?? [];
 
     /// <summary>Null if the job calls the party's own functions.</summary>
-    private JobCodeAsk? Code =>
-        job.Code is { } code ? new(new CodeStore(host.Owner.State, job.DataPath!), code, CodeRequest.Of(code, job.Offer.Brief, job.Settings)) : null;
+    private JobCodeAsk? Code => job.Code is { } code ? new(Store, code, CodeRequest.Of(code, job.Offer.Brief, job.Settings)) : null;
+
+    private CodeStore Store => new(host.Owner.State, job.DataPath!);
 
     public bool IsToldOf(string exposed) => Disclosures.Contains(DisclosureKeys.ChangedSites(job.Sites, [exposed]));
 

@@ -98,9 +98,10 @@ internal sealed class TrainingAdmission(SiteSettings host, JobConsent consent, I
     private CodePermit PermitOf(CodeRun run, CodeWorkspace? workspace)
     {
         var terms = run.Terms;
+        var code = new Section(terms.Store.Place, terms.Request);
         return new CodePermit(IsApproved, LogStart) { Workspace = workspace };
 
-        bool IsApproved() => !IsStopped() && Gate.Silent.Covers(new Section(terms.Store.Place, terms.Request)) && consent.Allows(run.Offer);
+        bool IsApproved() => !IsStopped() && Gate.Silent.Covers(code) && consent.Allows(run.Offer);
 
         bool IsStopped() => host.Controls?.HoldupOf(run.Offer.Run) is not null;
 

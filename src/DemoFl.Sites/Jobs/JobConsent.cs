@@ -292,7 +292,8 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
 
         // A project's question may pass at once, which would leave the owner no time to decide on her own figures.
         bool asksForFigures = job.Brief.Settings.Contains($"{SiteRelease.Key}=true");
-        var figures = asksForFigures ? owner.Of(source).SectionOf(PlanSheets.RequestOf(offer.Plan, review.Request.Version, parties: "")) : null;
+        var ofFigures = asksForFigures ? PlanSheets.RequestOf(offer.Plan, review.Request.Version, parties: "") : null;
+        var figures = ofFigures is null ? null : owner.Of(source).SectionOf(ofFigures);
         RequireGrants(job, figures is null ? [plan] : [plan, figures with { IsAwaited = source.Project is not null }]);
 
         void Evaluate(CancellationToken cancellation)

@@ -24,7 +24,8 @@ internal sealed class OwnerFiles(ConsentPlace place)
 
     public bool Decide(Decision seen, RequestState state, string note = "") => new FiledSection(place, seen).Decide(state, note);
 
-    public bool Decide(Ask seen, RequestState state, string note = "") => Decide(new Decision(seen, RequestState.Pending, default), state, note);
+    public bool Decide(Ask seen, RequestState state, string note = "") =>
+        Decide(new Decision(seen, RequestState.Pending, default), state, note);
 
     public void RevokeAll() => Desk.RevokeAll(place.Book);
 

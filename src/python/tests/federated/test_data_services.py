@@ -146,10 +146,10 @@ def variant(owners, site, change):
 
 
 def approve(service, site):
-    """Approves the next request, and returns its kind and text."""
-    listed = json.loads(service.run("approve", f"--wait={JOB_SECONDS}s", f"--keys={site}", "--json"))["requests"]
-    request = next(request for request in listed if request["state"] == "pending")
-    return request["kind"], " ".join(service.approve(site, request["number"]).split())
+    """Approves the next request, and returns the kinds of its sections and its text."""
+    request = service.pending_request(site)
+    kinds = [section["kind"] for section in request["sections"]]
+    return kinds, " ".join(service.approve(site, request["number"]).split())
 
 
 def command_lines():
@@ -193,7 +193,7 @@ def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners
             shown = [f"--sandbox-folder={owners}"] if site == "north" else []
             service.start_node(site, *offers, *shown, f"--code-python={sys.executable}", f"--code-env=SITE_FOLDER={owners}")
         with service.analyst.open("functions", sites=SITES, dataset="omop", progress=False) as sites:
-            requests = [approve(service, site) for site in SITES for _ in range(2)]
+            requests = [approve(service, site) for site in SITES]
             assert sites.call("count", {"table": "person"}, returns={"rows": 0, "tls": 0}) == {"rows": 600, "tls": 3}
             found = sites.call("reached", {"ports": np.array(listeners)}, returns={"own": 0, "others": 0, "files": 0, "notes": 0})
             assert found == {"own": 3, "others": 0, "files": len(list(owners.iterdir())) - 4, "notes": 1}
@@ -209,7 +209,7 @@ def test_code_reaches_only_its_own_service_and_no_record_has_the_password(owners
     records += [content for _, content in files_in(tmp_path)] + [str((requests, failure.value)).encode()]
     assert [password for password in passwords if any(password.encode() in record for record in records)] == []
     assert failures and all("raised [password]" in text for text in failures)
-    assert sorted(kind for kind, _ in requests) == ["code"] * 3 + ["job"] * 3
+    assert [kinds for kinds, _ in requests] == [["job", "code"]] * 3
     for _, text in requests:
         assert "cannot count persons, withhold columns or notice changed data" in text
         assert "The account's rights are the limit" in text and "read-only account" in text
@@ -241,25 +241,25 @@ def test_each_job_of_a_project_asks_unless_the_owner_has_waived_that(owners):
         project.wait(timeout=JOB_SECONDS, progress=False)
 
         with service.analyst.open("functions", project=project, progress=False) as sites:
-            assert sorted(approve(service, site)[0] for site in [*SITES, "north"]) == ["code", "code", "code", "job"]
+            assert [approve(service, site)[0] for site in SITES] == [["job", "code"], ["code"], ["code"]]
             assert sites.call("count", {"table": "person"}, returns={"rows": 0, "tls": 0})["rows"] == 600
 
         job = service.analyst.submit(code="training", project=project, rounds=1, sample_data=datasets_in(owners)["south"], heartbeat="9s")
-        requests = [approve(service, site) for site in [*SITES, "north"]]
-        assert [kind for kind, _ in requests] == ["code", "code", "code", "job"]
-        assert "read-only account" in requests[-1][1]
+        requests = [approve(service, site) for site in SITES]
+        assert [kinds for kinds, _ in requests] == [["job", "code"], ["code"], ["code"]]
+        assert "read-only account" in requests[0][1]
         assert demofl.safetensors.load(finish(job).model_path)["w"] == pytest.approx([2])
 
         job = service.analyst.submit(code="training", sites=SITES, rounds=1, sample_data=datasets_in(owners)["south"], heartbeat="9s")
-        assert [approve(service, site)[0] for site in SITES] == ["job"] * 3
+        assert [approve(service, site)[0] for site in SITES] == [["job"]] * 3
         finish(job)
 
         service.kill("north")
         other = variant(owners, "north", lambda text: text.replace("database: ", "database: other_"))
         service.start_node("north", f"--data={other}", f"--code-python={sys.executable}")
         service.analyst.submit(code="training", project=project, rounds=1, sample_data=datasets_in(owners)["south"])
-        kind, text = approve(service, "north")
-        assert kind == "project" and "database other_" in text
+        kinds, text = approve(service, "north")
+        assert kinds == ["project"] and "database other_" in text
 
 
 def test_code_in_r_reaches_mariadb_with_a_verified_name(tls, tmp_path, capfd):
@@ -301,7 +301,7 @@ def test_code_in_images_reaches_only_its_own_service(owners, listeners, tmp_path
             options += [f"--runtimes=bare.{key}={value}" for key, value in without_socat.items()]
             service.start_node(site, f"--data={datasets_in(owners)[site]}", *options)
         with service.analyst.open("functions", sites=SITES, progress=False) as sites:
-            for site in [*SITES, *SITES]:
+            for site in SITES:
                 approve(service, site)
             assert sites.call("count", {"table": "person"}, returns={"rows": 0, "tls": 0}) == {"rows": 600, "tls": 3}
             found = sites.call("reached", {"ports": np.array(listeners)}, returns={"own": 0, "others": 0, "files": 0, "notes": 0})

@@ -170,18 +170,12 @@ def service(code, tmp_path, monkeypatch):
         yield service
 
 
-def approve(service, name):
-    """Approves the code, and then the job."""
-    for request in (1, 2):
-        service.approve(name, request)
-
-
 @pytest.mark.filterwarnings("ignore:.*the details are on the owner's page:demofl.RunWarning")
 def test_a_job_on_a_service_keeps_its_limits_and_its_sites_secrets(service, code, capsys):
     job = {**JOB, "sites": NAMES, "sample": table_of(0), "max_calls": 7, "call_deadline": "2s"}
     with pytest.raises(ZeroDivisionError), service.analyst.open(code, **job) as sites:
         with ThreadPoolExecutor() as owners:
-            list(owners.map(lambda name: approve(service, name), NAMES))
+            list(owners.map(service.approve, NAMES))
         drawn = sites.noise()
         with pytest.raises(demofl.SiteFunctionError) as caught:
             sites.slip(mistake="exception")
