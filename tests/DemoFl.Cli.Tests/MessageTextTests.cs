@@ -45,8 +45,6 @@ public sealed class MessageTextTests
         ("PageAccess.cs", "\"Bearer \""),
         ("Authenticator.cs", "StartsWith(Scheme"),
         ("AdminToken.cs", "StartsWith(Scheme"),
-        // The mark that a project's own command has stored with a denial.
-        ("OwnedProject.cs", "EndNote"),
         // The stored forms of an owner's requests and of the disclosure log's entries.
         ("StoredPlanDetails.cs", "Harmless"),
         ("DisclosureKeys.cs", "CohortFlows"),

@@ -53,7 +53,7 @@ internal sealed class Desk(string state)
 
     public Request[] Numbered(Request[] requests)
     {
-        var numbers = new RequestNumbers(state).Assign(Array.ConvertAll(requests, request => request.Digest));
+        var numbers = new RequestNumbers(state).Assign(requests);
         return Array.ConvertAll(requests, request => request with { Number = NumberOf(request) });
 
         int? NumberOf(Request request) => numbers.TryGetValue(request.Digest, out int number) ? number : null;

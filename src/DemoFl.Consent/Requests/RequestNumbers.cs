@@ -20,13 +20,13 @@ internal sealed class RequestNumbers(string state)
     public string CommandFor(Request request) =>
         $"`demofl approve {request.Number?.ToString() ?? request.Lead.Ask.Id} --show --state {state}`";
 
-    /// <summary>Numbers the keys that are new, and returns all numbers. If the file cannot be used, owners go by IDs.</summary>
-    public Dictionary<string, int> Assign(string[] keys)
+    /// <summary>Numbers the requests that are new, and returns all numbers by digest. If the file cannot be used, owners go by IDs.</summary>
+    public Dictionary<string, int> Assign(Request[] requests)
     {
         try
         {
             var numbers = Read();
-            if (Array.TrueForAll(keys, numbers.ContainsKey))
+            if (Array.TrueForAll(requests, request => numbers.ContainsKey(request.Digest)))
             {
                 return numbers;
             }
@@ -34,10 +34,16 @@ internal sealed class RequestNumbers(string state)
             using var fileLock = OwnerBook.AcquireLock(_path);
             numbers = Read();
             int last = numbers.Values.DefaultIfEmpty().Max();
-            foreach (string key in keys.Where(key => !numbers.ContainsKey(key)))
+            foreach (var request in requests.Where(request => !numbers.ContainsKey(request.Digest)))
             {
                 last++;
-                numbers[key] = last;
+                numbers[request.Digest] = last;
+
+                // A section that outlives its job keeps the number, so that the next job's request gets the next one.
+                foreach (var section in request.Sections)
+                {
+                    numbers.TryAdd(section.Digest, last);
+                }
             }
 
             numbers = numbers.Where(entry => entry.Value > last - Capacity).ToDictionary();

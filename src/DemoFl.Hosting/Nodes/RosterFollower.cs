@@ -97,7 +97,14 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             Summary = SummaryOf(approved, roster),
             Details = [.. additions, .. Removals(approved, roster).Select(r => $"removes {r}, which applies already")],
         };
-        var gate = owner.Notifier?.GateOfNode ?? Gate.Silent;
+        var gate = new Gate { Requests = new NodeRequests(owner.State, node: "", Announce) };
         return gate.Decide(new Section(new ApprovalPlaces(owner.State).Rosters, request)).Blocking is null;
+    }
+
+    private void Announce(Request request)
+    {
+        string command = new RequestNumbers(owner.State).CommandFor(request);
+        tell($"The new members of {request.Lead.Ask.Title} wait for your approval. Review it with {command}.");
+        owner.Notifier?.Announce(request);
     }
 }

@@ -42,21 +42,18 @@ internal sealed class RequestNotifier : IDisposable
     /// <summary>Shows a line to the owner.</summary>
     public void Say(string line) => _say(line);
 
-    /// <summary>The gate for asks outside a node's job, such as those of an institution or of a roster.</summary>
+    /// <summary>The gate for asks outside a node's job, such as those of an institution.</summary>
     public Gate GateOfNode => new() { Requests = new NodeRequests(_state, node: "", Announce) };
 
     public void Announce(Request request)
     {
         var (place, decision) = request.Lead;
         var ask = decision.Ask;
-        string command = new RequestNumbers(_state).CommandFor(request);
-        if (ask.Kind == AskKind.Roster)
+
+        // The node itself says why it stays out of a job, and what a new roster changes.
+        if (ask.Kind is not (AskKind.Job or AskKind.Code or AskKind.Roster))
         {
-            _say($"The new members of {ask.Title} wait for your approval. Review it with {command}.");
-        }
-        else if (ask.Kind is not (AskKind.Job or AskKind.Code))
-        {
-            // The node itself says why it stays out of a job.
+            string command = new RequestNumbers(_state).CommandFor(request);
             _say($"{place.Name}: {ask.Subject} waits for your approval. Review it with {command}.");
         }
 

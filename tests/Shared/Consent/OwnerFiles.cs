@@ -5,6 +5,8 @@ namespace DemoFl.Tests;
 /// <summary>The decisions of one place, for a test that plays a node and its owner without a command.</summary>
 internal sealed class OwnerFiles(ConsentPlace place)
 {
+    public Gate NodeGate { get; init; } = Consent.Gate.Silent;
+
     public Decision[] All => [.. new DecisionStore(place).All];
 
     public static OwnerFiles Beside(string disclosureLog) => new(ConsentPlace.Beside(disclosureLog));
@@ -18,7 +20,7 @@ internal sealed class OwnerFiles(ConsentPlace place)
     /// <summary>Puts an ask to the gate, and returns the state in which it is afterwards.</summary>
     public RequestState Submit(Ask ask)
     {
-        Consent.Gate.Silent.Decide(new Section(place, ask));
+        NodeGate.Decide(new Section(place, ask));
         return Find(ask)!.State;
     }
 
@@ -41,6 +43,6 @@ internal static class OwnerFilesOf
 
     extension(Learning.OwnerTableSource source)
     {
-        public OwnerFiles Approvals => new(source.Place);
+        public OwnerFiles Approvals => new(source.Place) { NodeGate = source.Gate };
     }
 }
