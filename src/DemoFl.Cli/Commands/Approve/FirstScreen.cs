@@ -31,7 +31,7 @@ internal static class FirstScreen
         return fitted with { Details = [new RequestSection(Continued, text.LinesBeyond(fitted.Summary)), .. text.Details] };
     }
 
-    /// <summary>The analyst's words give way first, so that they cannot push a remark out of sight. An empty text removes its line.</summary>
+    /// <summary>The analyst's words give way first, so that they cannot push a remark out of sight.</summary>
     private static IEnumerable<RequestLine> ShorterLines(RequestText text)
     {
         string purpose = text.LineOf("Purpose").Text;
