@@ -70,7 +70,8 @@ public sealed class SupervisionTests : CodeFolderTests
         {
             case Ending.CodeRevoked or Ending.JobRevoked:
                 var kind = ending == Ending.CodeRevoked ? AskKind.Code : AskKind.Job;
-                Requests.Single(request => request.Ask.Kind == kind).Revoke();
+                var section = Requests.Single().Request.Sections.Single(section => section.Ask.Kind == kind);
+                Assert.True(section.Decide(RequestState.Pending));
                 break;
             case Ending.JobEnded:
                 party.Close((_, number) => number == offer.Brief.Number);
