@@ -29,13 +29,12 @@ internal sealed class JoinTokens
     private const int SecretSize = 32;
 
     private readonly Lock _gate = new();
-    private readonly string? _path;
+    private readonly string _path;
     private readonly SortedDictionary<string, byte[]> _redeemed;
     private IReadOnlyList<ListedToken> _listed;
     private FileStamp _stamp;
 
-    private JoinTokens(
-        IReadOnlyList<ListedToken> listed, SortedDictionary<string, byte[]> redeemed, string? path = null, FileStamp stamp = default)
+    private JoinTokens(IReadOnlyList<ListedToken> listed, SortedDictionary<string, byte[]> redeemed, string path, FileStamp stamp)
     {
         _listed = listed;
         _redeemed = redeemed;
@@ -60,10 +59,6 @@ internal sealed class JoinTokens
         return new JoinTokens(Read(path, TokenText.ParseListed), redeemed, path, stamp);
     }
 
-    /// <summary>Reads tokens from text. Redemptions stay in memory.</summary>
-    /// <exception cref="FormatException">Names the first wrong line.</exception>
-    public static JoinTokens Parse(string text) => new(TokenText.ParseListed(text), TokenText.ParseRedeemed(""));
-
     /// <summary>Adds the hash of a token to a token file, creating it with mode 0600 if there is none. Comments in it are kept.</summary>
     /// <exception cref="IdentityFileException">The file cannot be read or written, is malformed, or is full.</exception>
     /// <param name="path">The file.</param>
@@ -79,18 +74,6 @@ internal sealed class JoinTokens
         Write(path, after);
     }
 
-    /// <summary>Whether the token is in the file, still good, and not redeemed yet.</summary>
-    /// <param name="token">From an untrusted source.</param>
-    /// <param name="now">The time at which it must be good.</param>
-    /// <exception cref="IdentityFileException">The file has changed and is malformed now, or is gone.</exception>
-    public bool Admits(string token, DateTimeOffset now)
-    {
-        lock (_gate)
-        {
-            return Find(token) is { } listed && !(now > listed.Until) && !_redeemed.ContainsKey(Convert.ToHexStringLower(listed.Hash));
-        }
-    }
-
     /// <summary>Uses up a token for a node that has proven its id. The node may show it again later, also past its end; nobody else may.</summary>
     /// <param name="token">From an untrusted source.</param>
     /// <param name="nodeId">32 bytes.</param>
@@ -98,7 +81,7 @@ internal sealed class JoinTokens
     /// <returns>Whether the node is admitted. When true, the redemption is in the file of redemptions.</returns>
     /// <exception cref="ArgumentException">The id is not 32 bytes.</exception>
     /// <exception cref="IdentityFileException">
-    /// As for <see cref="Admits"/>; or the redemption cannot be written and has not happened.
+    /// The file has changed and is malformed now, or is gone; or the redemption cannot be written and has not happened.
     /// </exception>
     public bool Redeem(string token, ReadOnlySpan<byte> nodeId, DateTimeOffset now)
     {
@@ -180,7 +163,8 @@ internal sealed class JoinTokens
 
     private void ReadAgainIfChanged()
     {
-        if (_path is null || FileStamp.Of(_path) is var stamp && stamp == _stamp)
+        var stamp = FileStamp.Of(_path);
+        if (stamp == _stamp)
         {
             return;
         }
@@ -191,11 +175,6 @@ internal sealed class JoinTokens
 
     private void SaveRedeemed()
     {
-        if (_path is null)
-        {
-            return;
-        }
-
         if (_redeemed.Count > MaxTokens)
         {
             throw new IdentityFileException(RedeemedPath(_path), $"holds {MaxTokens} redemptions. Remove those of tokens that are gone.");

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Coordinator.Reports;
@@ -11,8 +10,6 @@ internal sealed class Reorganisations
 
     /// <summary>In the order in which they began.</summary>
     public IReadOnlyList<ReorganisationRow> Rows => _rows;
-
-    public void On(string kind, JsonObject line) => On(RunLine.Read(kind, line));
 
     internal void On(RunLine line)
     {

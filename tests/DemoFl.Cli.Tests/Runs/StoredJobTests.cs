@@ -56,11 +56,24 @@ public sealed class StoredJobTests : FolderTests
         TextOf("linear", "'unit': 'g'");
         var store = JobStore.Open(Folder["hub"]);
         var desk = new JobDesk();
-        var job = await store.AddAsync("old", new Dictionary<string, string> { ["schema"] = Folder["schema.json"] }, default);
+        var entry = new V1.JobEntry { Name = "old", Settings = { ["schema"] = Folder["schema.json"] } };
+        var job = await store.AddAsync(entry, source: null, default);
         Begin(job.Folder, desk.Make(job.Settings));
         File.Delete(Folder["schema.json"]);
         _ = unitNow is null ? null : TextOf("linear", $"'unit': '{unitNow}'");
         Assert.Equal(inputs, (await store.ChangeAsync(1, new JobAdoption(store, desk).Adopt))!.Inputs.Count);
+    }
+
+    [Fact]
+    public void Submission_FltrustWithoutData_IsRefusedUnlessItIsStored()
+    {
+        IJobDesk desk = new JobDesk();
+        var sent = new JobBundle(JobFile.Read(null, ["rule=fltrust", "layout=plain"]), "job").Submission.Settings.ToDictionary();
+
+        var refusal = Assert.Throws<JobRefusedException>(() => desk.ReadUpload(sent));
+
+        Assert.StartsWith("rule is fltrust, which needs clean examples", refusal.Message, StringComparison.Ordinal);
+        Assert.NotNull(desk.Make(sent).Rule);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class PeerNetworkTests
             await Task.Yield();
         }
 
-        var fetching = PeerFetch.FetchAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None);
+        var fetching = PeerFetch.FetchBlobAsync(others, one.Peer.Id, Hash256.Of([]), 1, CancellationToken.None);
         var failure = await Assert.ThrowsAnyAsync<Exception>(() => fetching);
 
         bool hasTimedOut = failure is Grpc.Core.RpcException { StatusCode: Grpc.Core.StatusCode.DeadlineExceeded };
@@ -84,6 +84,7 @@ public sealed class PeerNetworkTests
         var line = await log.Lines.WhenAsync<LogLine>(_ => true);
         Assert.Contains("one states none. Upgrade DemoFl at one", line.Text, StringComparison.Ordinal);
         Assert.False(link.IsUp);
+        Assert.True(link.IsOutdated);
     }
 
     private static Func<Peer, Func<Standing>, Action<PeerLink>, PeerLink> LinkTo(TimeSpan beat) =>
