@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Learning;
@@ -53,9 +52,6 @@ internal sealed record NodeOptions
     /// <summary>Gives it as it is now, where it may be renewed while the node runs. The node joins again with a new one between two rounds.</summary>
     public Func<ReadOnlyMemory<byte>>? CertificateNow { get; init; }
 
-    /// <summary>The authority of the server's TLS certificate, or null for the machine's own store.</summary>
-    public X509Certificate2? TlsAuthority { get; init; }
-
     /// <summary>Plaintext to a server beyond loopback, said in so many words.</summary>
     public bool Insecure { get; init; }
 
@@ -74,17 +70,8 @@ internal sealed record NodeOptions
     /// <inheritdoc cref="Standby.JobData.IsQueued"/>
     internal Func<bool>? IsQueued { get; init; }
 
-    /// <inheritdoc cref="Standby.JobData.BeforeAnswer"/>
-    internal Action? BeforeAnswer { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.ObjectionToParties"/>
-    internal Func<RoundOrder, string?>? ObjectionToParties { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.ChargeProject"/>
-    internal Func<RoundOrder, Learning.PartyAnswer, Privacy.OwnerBook?>? ChargeProject { get; init; }
-
-    /// <inheritdoc cref="Standby.JobData.BeforeVector"/>
-    internal Action? BeforeVector { get; init; }
+    /// <inheritdoc cref="AnswerGate.Grant"/>
+    internal IJobGrant? Grant { get; init; }
 
     /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
     internal SpendingRule? Spending { get; init; }
@@ -162,13 +149,6 @@ internal sealed record NodeOptions
 
     /// <inheritdoc cref="Learning.DitherSource"/>
     internal Learning.DitherSource Dither { get; init; }
-
-    internal static Storage.OptionNames Names => new()
-    {
-        ["--name"] = nameof(Name), ["--server"] = nameof(Server), ["--insecure"] = nameof(Insecure), ["--token"] = nameof(Token),
-        ["--min-leaders"] = "Policy.MinLeaders", ["--min-k"] = "Policy.MinKMin", ["--allow-plain"] = "Policy.AllowPlain",
-        ["--tls-ca"] = nameof(TlsAuthority), ["--roster"] = "a RosterTrust", ["--no-log"] = "no Record",
-    };
 
     /// <summary>What is wrong with these options, one line each.</summary>
     public IReadOnlyList<string> Errors()

@@ -140,7 +140,12 @@ internal sealed class CoordinatorService(
 
     public override Task<VectorProgress> VectorState(VectorKey request, ServerCallContext context) =>
         Answer.OfAsync(
-            context, () => Task.FromResult(new VectorProgress { ReceivedBytes = (ulong)vectors.LongProgress(CallOrigin.SessionOf(context, sessions).Node, request) }));
+            context,
+            () =>
+            {
+                long received = vectors.Progress(CallOrigin.SessionOf(context, sessions).Node, request);
+                return Task.FromResult(new VectorProgress { ReceivedBytes = (ulong)received });
+            });
 
     private async Task<Session> AdmitAsync(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {

@@ -140,7 +140,8 @@ public sealed class FilterGuardTests : FolderTests
     {
         var terms = TermsOf(JobOf("age < 50"));
         var all = Datasets.Load(Table, JobOf("none").Table!, DatasetLimits.None);
-        await ExpectAsync(TableTrainer.CannotFilter, () => new TableTrainer("p", _ => all, Turns).ReadAsync(terms));
+        var unfiltered = new TableTrainer("p", _ => all, Turns);
+        await ExpectAsync(TableTrainer.CannotFilter, () => unfiltered.ReadAsync(terms, default, ProtectionLevel.Strict));
         using var key = IdentityKey.Create();
         var node = new NodeOptions
         {
