@@ -221,7 +221,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
 
         await _sites.SubmitAsync("late", "project: 1\ntask: table-one\ncolumns: [arm]");
         await SaysAsync(JobNamed("late"), "failed");
-        await SaysAsync(JobNamed("late"), "The project is ended");
+        await SaysAsync(JobNamed("late"), "its owner has ended the project");
     }
 
     private Task SubmitAsync(string name, string job) => _sites.SubmitAsync(name, $"project: trial\n{job}");

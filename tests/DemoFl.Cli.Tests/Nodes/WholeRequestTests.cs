@@ -93,12 +93,13 @@ public sealed class WholeRequestTests : FolderTests
         var (screen, details) = await ShowAsync(1);
 
         string denied = await ApproveAsync("1", "--deny");
+        Assert.Contains("a job's code is denied", await ApproveAsync(code.Id, "--deny"), StringComparison.Ordinal);
         await ApproveAsync("1", "--revoke");
         string approved = await ApproveAsync("1");
 
         Assert.Matches("job 7 is pending Risk HIGH .* Includes New code, .* at most 20 calls.* Approved code is trusted", screen);
         Assert.Matches($"^The job alone: .* Small counts.* decides it alone: {code.Id}.* def total", details);
-        Assert.Matches($"The code: not denied, so another job can ask again. To deny it: demofl approve {code.Id} --deny", denied);
+        Assert.Matches($"The code: not denied, so another job can ask again. To deny it: demofl approve {code.Id} .* --deny", denied);
         Assert.Contains("The job: approved. The code: approved, also for later jobs.", approved, StringComparison.Ordinal);
     }
 

@@ -79,8 +79,11 @@ internal sealed class ApproveCommand
     }
 
     /// <summary>The requests or sections that the owner's argument names. Without one, every request is meant.</summary>
-    public static ShownRequest[] Named(ShownRequest[] all, string? id) =>
-        id is null ? all : [.. all.Select(shown => shown.Named(id)).OfType<ShownRequest>().DistinctBy(shown => shown.Digest)];
+    public static ShownRequest[] Named(ShownRequest[] all, string? id)
+    {
+        var named = id is null ? all : all.Select(shown => shown.Named(id)).OfType<ShownRequest>();
+        return [.. named.DistinctBy(shown => shown.Digest)];
+    }
 
     /// <summary>Records a decision on the version that the owner has read.</summary>
     public static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
@@ -99,7 +102,7 @@ internal sealed class ApproveCommand
         }
 
         var decided = chosen.Decide(state, note) ?? throw Changed(id);
-        return decided with { Outcomes = [.. WholeRequest.Outcomes(shown.After(decided).Request)] };
+        return decided with { Outcomes = [.. WholeRequest.Outcomes(shown.After(decided).Request, shown.StateFolder)] };
     }
 
     /// <summary>The sections of an ended job keep its number. Only a revocation concerns them all.</summary>

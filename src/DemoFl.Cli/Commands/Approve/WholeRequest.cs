@@ -8,6 +8,7 @@ namespace DemoFl.Cli.Commands;
 internal static class WholeRequest
 {
     private const string OwnFigures = "Your site's own figures leave too, if every owner consents.";
+    private const string ReviewOfCode = "which a programmer whom you trust must read. Its approval also holds for later jobs.";
     private const string FiguresAdvice = "If you would not publish your site's own figures, deny that section first.";
 
     /// <param name="request">The request.</param>
@@ -56,12 +57,13 @@ internal static class WholeRequest
 
     /// <summary>The sentences that tell an owner what her decision has covered; empty for a request with one section.</summary>
     /// <param name="request">The whole request after the decision.</param>
-    public static IEnumerable<string> Outcomes(Request request)
+    /// <param name="state">Its state folder.</param>
+    public static IEnumerable<string> Outcomes(Request request, string state)
     {
         foreach (var section in request.Sections is [_] ? [] : request.Sections)
         {
             string name = NameOf(section.Ask);
-            string command = $"demofl approve {section.Ask.Id}";
+            string command = $"demofl approve {section.Ask.Id} --state {state}";
             yield return section switch
             {
                 { State: RequestState.Withdrawn } => $"{name}: not denied, so another job can ask again. To deny it: {command} --deny",
@@ -109,7 +111,7 @@ internal static class WholeRequest
 
         return section.Ask.Kind switch
         {
-            AskKind.Code => $"{(HasEarlierCode(section) ? "Changed" : "New")} code, which a programmer whom you trust must read first.",
+            AskKind.Code => $"{(HasEarlierCode(section) ? "Changed" : "New")} code, {ReviewOfCode}",
             AskKind.Person => $"Whether '{RequestWords.Clipped(section.Ask.Terms, words: 2)}' identifies persons (optional).",
             AskKind.Figures => $"{name} (optional).",
             _ => $"{name}.",

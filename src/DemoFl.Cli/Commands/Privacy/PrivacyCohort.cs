@@ -66,8 +66,10 @@ internal sealed class PrivacyCohort
             ["terms"] = c.Ask.Terms,
         });
         var texts = cohorts.Select(c =>
-            $"{c.Ask.Id}: {(c.State == RequestState.Approved ? "approved" : "not approved")}\n{c.Ask.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
-        );
+        {
+            string state = c.State == RequestState.Approved ? "approved" : "not approved";
+            return $"{c.Ask.Id}: {state}\n{c.Ask.Terms}".TrimEnd().ReplaceLineEndings("\n  ");
+        });
         Facts.Write(parsed, _json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
             output.WriteLine(string.Join("\n\n", texts.DefaultIfEmpty("No cohort has been requested.")))
         );
