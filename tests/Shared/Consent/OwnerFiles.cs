@@ -5,7 +5,7 @@ namespace DemoFl.Tests;
 /// <summary>The decisions of one place, for a test that plays a node and its owner without a command.</summary>
 internal sealed class OwnerFiles(ConsentPlace place)
 {
-    public Gate NodeGate { get; init; } = Consent.Gate.Silent;
+    public Consent.Gate NodeGate { get; init; } = Consent.Gate.Silent;
 
     public Decision[] All => [.. new DecisionStore(place).All];
 
