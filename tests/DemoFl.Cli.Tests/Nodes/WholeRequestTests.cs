@@ -1,6 +1,7 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
+using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Learning;
@@ -87,6 +88,22 @@ public sealed class WholeRequestTests : FolderTests
     }
 
     [Fact]
+    public async Task NodeProject_ManyRefusals_ListsTheNewest()
+    {
+        var scope = new ProjectScope(["ana"], [ProjectWork.Training], [], new DateOnly(2999, 12, 31), Risk.Low, false, new ProjectCounts());
+        var terms = new ProjectTerms("trial", "A trial", Names, MinSites: 3, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
+        Propose(terms);
+        for (int job = 1; job <= 21; job++)
+        {
+            _ = GrantOf(terms).Refusal($"reason {job};");
+        }
+
+        var (output, _) = await NodeProjectCommand.Create().RunAsync("--state", Folder.Path);
+
+        Assert.Matches(@"(?s)\(the newest 20 of 21\):\s+[^\n]*reason 2;.*reason 21;", output);
+    }
+
+    [Fact]
     public async Task Decide_JobWithCode_SaysWhatTheDecisionCovers()
     {
         var code = FileJobWithCode();
@@ -139,10 +156,12 @@ public sealed class WholeRequestTests : FolderTests
         gate.Decide(sections);
     }
 
+    private ProjectGrant GrantOf(ProjectTerms terms) =>
+        new(terms, () => _source.Place, new AskedQuestion("run", "ana", "training", Schema: ""), TimeProvider.System);
+
     private Ask Propose(ProjectTerms terms, params Section[] others)
     {
-        var grant = new ProjectGrant(terms, () => _source.Place, new AskedQuestion("", "", "", ""), TimeProvider.System);
-        var review = new ProjectReview(grant, _source, source: null, table: null)
+        var review = new ProjectReview(GrantOf(terms), _source, source: null, table: null)
         {
             RunsFunctions = false,
             RefusedTasks = ["cox", "survival", "trees", "histogram", "regression", "validate"],
