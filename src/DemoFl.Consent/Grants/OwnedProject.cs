@@ -40,12 +40,14 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
             return null;
         }
 
-        if (Array.FindLast(VersionsOf(proposal.Place, terms.Name), version => version.Decision.Narrowed is not null) is not { } earlier)
+        // Every version counts, because one that does not ask for a column says nothing about it. Only her approval lifts a restriction.
+        var scope = terms.Scope;
+        foreach (var earlier in VersionsOf(proposal.Place, terms.Name))
         {
-            return null;
+            var allowed = earlier.IsApproved ? terms.Scope.Within(scope.Union(earlier.Scope)) : scope;
+            scope = allowed.NarrowedLike(earlier.Terms.Scope, earlier.Scope);
         }
 
-        var scope = terms.Scope.NarrowedLike(earlier.Terms.Scope, earlier.Scope);
         return terms.Scope.IsWithin(scope) ? null : scope;
     }
 

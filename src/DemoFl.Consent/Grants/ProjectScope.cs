@@ -86,6 +86,21 @@ internal sealed record ProjectScope(
         };
     }
 
+    /// <summary>The scope that allows what either allows.</summary>
+    public ProjectScope Union(ProjectScope other) =>
+        this with
+        {
+            Analysts = [.. Analysts.Union(other.Analysts)],
+            Work = [.. Work.Union(other.Work)],
+            Columns = [.. Columns.Union(other.Columns)],
+            Ends = Ends > other.Ends ? Ends : other.Ends,
+            Risk = Risk > other.Risk ? Risk : other.Risk,
+            FreeArguments = FreeArguments || other.FreeArguments,
+            Limits = ProjectCounts.Combine(Limits, other.Limits, Math.Max),
+            Workspace = Math.Max(Workspace, other.Workspace),
+            KeptColumns = Math.Max(KeptColumns, other.KeptColumns),
+        };
+
     /// <summary>This proposal with the restrictions that an owner has put on an earlier one.</summary>
     /// <param name="proposed">The earlier proposal.</param>
     /// <param name="narrowed">Her scope within that.</param>

@@ -84,12 +84,16 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
         var own = Array.FindAll(all, listed => listed.Run == job.Run);
         var added = Array.ConvertAll(sections, EntryOf);
         var earlier = own.Any(listed => listed.IsPending()) ? own : [];
-        var kept = earlier.Where(listed => !added.Any(listed.IsSameAs));
+
+        // A denied section that the job no longer needs would make the whole request look denied.
+        var kept = earlier.Where(listed => !added.Any(listed.IsSameAs) && !IsDenied(listed.Find()));
         ListedSection[] request = [.. kept, .. added];
         if (!request.ToHashSet().SetEquals(own))
         {
             _index.Write(node, [.. all.Except(own).Concat(request).TakeLast(MaxSections)]);
         }
+
+        static bool IsDenied(FiledSection? section) => section is { Decision.IsRefusal: true, Ask.IsOptional: false };
 
         ListedSection EntryOf(Section section)
         {

@@ -86,8 +86,23 @@ internal sealed record Request
         }
     }
 
-    /// <summary>Identifies all sections, whatever the decisions.</summary>
-    public string Digest => Sections is [var only] ? only.Digest : Ask.IdOf(string.Concat(Sections.Select(section => section.Digest)));
+    /// <summary>
+    /// Identifies all sections. It changes with a decision only if that leaves an option to lead, because the owner would otherwise deny
+    /// the option by the number under which she has read the job.
+    /// </summary>
+    public string Digest
+    {
+        get
+        {
+            if (Sections is [var only])
+            {
+                return only.Digest;
+            }
+
+            FiledSection[] named = Lead.Ask.IsOptional ? [Lead, .. Sections] : Sections;
+            return Ask.IdOf(string.Concat(named.Select(section => section.Digest)));
+        }
+    }
 
     /// <summary>Whether the owner has read all of it that is pending.</summary>
     public bool WasShown => Pending.All(section => section.ShownVersion == section.Ask.Digest);
