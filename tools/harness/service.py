@@ -140,7 +140,7 @@ class Service(contextlib.ExitStack):
         return shown
 
     def pending_request(self, keys: str | Path) -> Event:
-        """Waits for an owner's next request. Its number cannot be predicted, because an ended job's code gets one of its own."""
+        """Waits for an owner's next request, and returns it as ``demofl approve --json`` lists it."""
         listed = json.loads(self.run("approve", f"--wait={JOB_SECONDS}s", f"--keys={keys}", "--json"))["requests"]
         return next(request for request in listed if request["state"] == "pending")
 
