@@ -49,6 +49,8 @@ internal static class CodeRequest
         return ServiceReview.AddTo(request, runtime.Service);
     }
 
+    public static bool LacksSandbox(Ask code) => code.Version.StartsWith(nameof(SandboxKind.None), StringComparison.Ordinal);
+
     /// <summary>
     /// Each kind of isolation has a request of its own, so that a job in one runtime does not undo the approval of a job in another.
     /// The terms of the two usual kinds are the hash alone.

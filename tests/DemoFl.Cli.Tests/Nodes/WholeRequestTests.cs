@@ -120,6 +120,19 @@ public sealed class WholeRequestTests : FolderTests
         Assert.Contains("The job: approved. The code: approved, also for later jobs.", approved, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(SandboxKind.None, true)]
+    [InlineData(SandboxKind.Bubblewrap, false)]
+    internal async Task Show_CodeBesideAJobOfHighRisk_StillSaysThatItHasNoSandbox(SandboxKind sandbox, bool warns)
+    {
+        FileJobWithCode(Risk.High, sandbox);
+
+        var (screen, _) = await ShowAsync(1);
+
+        Assert.Contains("Small counts", screen, StringComparison.Ordinal);
+        Assert.Equal(warns, screen.Contains("no sandbox", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Decide_NumberOfAnEndedJobsSections_RevokesThemButDeniesNone()
     {
@@ -171,15 +184,15 @@ public sealed class WholeRequestTests : FolderTests
         return ask;
     }
 
-    private Ask FileJobWithCode()
+    private Ask FileJobWithCode(Risk risk = Risk.Medium, SandboxKind sandbox = SandboxKind.Bubblewrap)
     {
         Directory.CreateDirectory(Folder["code"]);
         Folder.Write("code/sites.py", "def total(table): pass");
         var archive = CodeArchive.Load(Folder["code"]);
         var store = new CodeStore(Folder.Path, _source.Place.Name);
         store.Keep(archive);
-        var code = CodeRequest.Of(archive, new V1.JobBrief(), new CodeSettings());
-        var finding = new RequestFinding(Risk.Medium, "Small counts are not suppressed.", "Approve if you trust the analyst.");
+        var code = CodeRequest.Of(archive, new V1.JobBrief(), new CodeSettings { Sandbox = sandbox });
+        var finding = new RequestFinding(risk, "Small counts are not suppressed.", "Approve if you trust the analyst.");
         var job = new JobRequest("01", "run", 7, "", "functions", Flood, Flood, "", Names, [], [])
         {
             Summary = new RequestSummary(finding, "250 of your 300 persons", Names, "The server's users get at most 20 calls."),

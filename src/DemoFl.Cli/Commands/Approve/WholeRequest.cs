@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Privacy;
+using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;
 
@@ -9,6 +10,7 @@ internal static class WholeRequest
 {
     private const string OwnFigures = "Your site's own figures leave too, if every owner consents.";
     private const string ReviewOfCode = "which a programmer whom you trust must read. Its approval also holds for later jobs.";
+    private const string NoSandbox = "The code has no sandbox, so it can use the network and read your keys.";
     private const string FiguresAdvice = "If you would not publish your site's own figures, deny that section first.";
 
     /// <param name="request">The request.</param>
@@ -78,6 +80,11 @@ internal static class WholeRequest
     {
         var added = RequestText.Of(section.Decision);
         bool isWorse = RankOf(added.Risk) > RankOf(text.Risk);
+        if (!isWorse && section.Ask.Kind == AskKind.Code && CodeRequest.LacksSandbox(section.Ask))
+        {
+            return text.With(new RequestLine("Finding", $"{text.LineOf("Finding").Text} {NoSandbox}"));
+        }
+
         if (isWorse)
         {
             text = text.With(added.LineOf("Finding")).With(added.LineOf("Advice"));
