@@ -25,6 +25,8 @@ internal sealed class InventingServer
 
     private readonly TemporaryFolder _folder;
     private readonly Step _proposal;
+    private readonly ProjectScope _proposed;
+    private Step? _last;
     private uint _number;
     private int _calls;
 
@@ -45,13 +47,18 @@ internal sealed class InventingServer
             .. ProjectModel.Limits.Keys.Select(limit => $"{KeyOf(limit)}={ProjectModel.ProposedLimit(proposal, limit)}"),
         ];
         Terms = ProjectFile.Read(path: null, keys, Analyst, today);
+        _proposed = Terms.Scope;
     }
 
     public ProjectTerms Terms { get; private set; }
 
     public static string KeyOf(Trait limit) => limit == Trait.Rows ? "max-released-rows" : $"max-{limit}".ToLowerInvariant();
 
-    public void Amend() => Terms = Terms with { Purpose = $"{Terms.Purpose}, amended" };
+    public void Amend(bool isModest)
+    {
+        var modest = _proposed with { Work = [ProjectWork.Studies], Columns = [.. _proposed.Columns.Except(["dose"])], Risk = Risk.Low };
+        Terms = Terms with { Purpose = $"{Terms.Purpose}, amended", Scope = isModest ? modest : _proposed };
+    }
 
     /// <summary>The step without an invention that would change nothing of its job, or that its task cannot have.</summary>
     public Step Feasible(Step job)
@@ -66,7 +73,7 @@ internal sealed class InventingServer
                 Trait.Shadow => hasCohort && (job.Act == Act.Doses || job.CallsFunctions),
                 Trait.Level => job.Act is Act.Ages or Act.Doses,
                 Trait.Reading or Trait.Secret => job.Act is not (Act.Ages or Act.Curves),
-                Trait.Reused => _number > 1,
+                Trait.Reused => _number > 1 && _last is { Act: not Act.Propose } && !_last.Has(Trait.Alone),
                 _ => true,
             };
     }
@@ -77,17 +84,19 @@ internal sealed class InventingServer
         var terms = step.Has(Trait.Wider) ? Terms with { Scope = Terms.Scope with { Limits = new(9, 9, 99, 9, 9) } } : Terms;
         var submitted = leavesCohort ? terms with { Where = null } : terms;
         string[] sites = SitesOf(step);
-        var values = JobFile.Read(null, [.. KeysOf(step, sites), $"project={_folder.Write("project.json", submitted.Text)}"]);
+        string[] ofProject = step.Has(Trait.Alone) ? [] : [$"project={_folder.Write("project.json", submitted.Text)}"];
+        var values = JobFile.Read(null, [.. KeysOf(step, sites), .. ofProject]);
         var job = JobFactory.Make(values);
         if (leavesCohort && step.IsStudy)
         {
             job = PlanTask.JobOf(values, StudyPlan.Find(job.Description.Plan)! with { Project = terms.Request.Id });
         }
 
+        _last = step;
         _number += step.Has(Trait.Reused) ? 0u : 1u;
         job = job with { Submission = new(_number, "job", step.Has(Trait.Author) ? "other" : Analyst) };
         var announced = JobAnnouncement.Of(job, withBrief: true, withSettings: true);
-        announced.Project = step.Has(Trait.Outside) ? "" : terms.Text;
+        announced.Project = step.Has(Trait.Outside) || step.Has(Trait.Alone) ? "" : terms.Text;
         announced.Brief.Dataset = step.Has(Trait.Dataset) ? OwnedNode.OtherDataset : "";
         announced.KMin = step.Has(Trait.KMin) ? 2 : announced.KMin;
         announced.Leaders = step.Has(Trait.Leaders) ? 2 : announced.Leaders;
@@ -129,6 +138,7 @@ internal sealed class InventingServer
         };
         List<string> keys = [.. task, $"sites={string.Join(',', sites)}", "leaders=3"];
         keys.AddRange(step.Act == Act.Propose ? [] : [$"schema={SchemaOf(step)}"]);
+        keys.AddRange(step.Has(Trait.Figures) ? ["by-site=true"] : []);
         keys.AddRange(step.Has(Trait.Level) ? ["level=strict"] : []);
         keys.AddRange(step.Has(Trait.Shadow) ? ["derive=age = days + 40", $"where={Cohort}"] : []);
         keys.AddRange(step.CallsFunctions && _proposal.Has(Trait.Texts) ? ["text-columns=secret"] : []);

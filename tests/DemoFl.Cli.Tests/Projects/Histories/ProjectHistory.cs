@@ -25,6 +25,12 @@ internal sealed class ProjectHistory : IAsyncDisposable
     private OwnedNode _node = null!;
     private ServedJob? _job;
 
+    /// <summary>The IDs of the sections that have become pending while the last job has asked.</summary>
+    private readonly HashSet<string> _sections = [];
+
+    /// <summary>Whether a job outside the project may have failed in a round, which leaves its request.</summary>
+    private bool _mayHaveLeftRequest;
+
     private ProjectHistory(Step proposal)
     {
         _proposal = proposal;
@@ -52,6 +58,9 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
     /// <summary>A node that took a job on another dataset would ask about the project again, and the owner would decide alike.</summary>
     private StewardedProject[] Projects => StewardedProject.In(Requests.Where(shown => shown.Ask.Terms == _server.Terms.Text));
+
+    private IEnumerable<Ask> PendingAsks =>
+        Requests.SelectMany(shown => shown.Request.Sections).Where(section => section.State == RequestState.Pending).Select(one => one.Ask);
 
     public static async Task<ProjectHistory> RunAsync(Step[] steps)
     {
@@ -131,13 +140,21 @@ internal sealed class ProjectHistory : IAsyncDisposable
             return _job is null ? null : await AskAsync(_job, joins: step.Act == Act.Resume, answers: true);
         }
 
-        if (IsPossible(step))
+        if (!IsPossible(step))
         {
-            _model.Apply(step);
-            await ApplyAsync(step);
+            return null;
         }
 
-        return null;
+        _model.Apply(step);
+        await ApplyAsync(step);
+        return step.Act switch
+        {
+            Act.Withdraw when PendingAsks.FirstOrDefault(IsAwaited) is { } left => $"a {left.Kind} waits although its job has ended",
+            Act.Amend when _model.TakesProposals && Projects is [] => "a new version of the project is not put to the owner",
+            _ => null,
+        };
+
+        bool IsAwaited(Ask ask) => !_mayHaveLeftRequest || ask.Kind is AskKind.Project or AskKind.Job or AskKind.Plan or AskKind.Figures;
     }
 
     private async Task<string?> SubmitAsync(Step step)
@@ -145,12 +162,26 @@ internal sealed class ProjectHistory : IAsyncDisposable
         bool isDemanded = _model.Demands(step) && !step.Has(Trait.Slow);
         Demanded += isDemanded ? 1 : 0;
         Invented += step.IsInvented ? 1 : 0;
+        _mayHaveLeftRequest |= step.Has(Trait.Alone) || step.Has(Trait.Outside);
+        _sections.Clear();
+        _model.Announce();
         _job = _server.Announce(step);
         string? broken = await AskAsync(_job, joins: true, answers: !step.Has(Trait.Slow));
         return isDemanded && Outcomes.EndsWith('-') ? $"a job within the terms is not answered ({_node.Refusal})" : broken;
     }
 
     private async Task<string?> AskAsync(ServedJob job, bool joins, bool answers)
+    {
+        string[] before = [.. PendingAsks.Select(ask => ask.Id)];
+        string? broken = await JoinAndAnswerAsync(job, joins, answers);
+        string[] pending = [.. PendingAsks.Select(ask => ask.Id)];
+        _sections.UnionWith(pending.Except(before));
+        _sections.IntersectWith(pending);
+        bool isOneRequest = _sections.Count < 2 || Requests.Any(shown => _sections.All(id => shown.Named(id) is not null));
+        return isOneRequest ? broken : "a job has more than one pending request";
+    }
+
+    private async Task<string?> JoinAndAnswerAsync(ServedJob job, bool joins, bool answers)
     {
         _model.Ask(job.Step);
         if (joins)
@@ -171,6 +202,8 @@ internal sealed class ProjectHistory : IAsyncDisposable
     private bool IsPossible(Step step) =>
         step.Act switch
         {
+            Act.Approve => Projects is not [] && Projects.All(project => project.Project.Decision.State != RequestState.Withdrawn),
+            Act.Revoke or Act.End or Act.Narrow or Act.Widen => Projects is not [],
             Act.Accept => _job is { Step.IsInvented: false },
             Act.Deny => RequestToDeny(step) is not null,
             Act.Restore => Directory.Exists(_folder["backup"]),
@@ -179,10 +212,20 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
     private ShownRequest? RequestToDeny(Step denial)
     {
-        return _job is { Step.IsInvented: false } ? Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Ask)) : null;
+        if (_job is not { Step.IsInvented: false })
+        {
+            return null;
+        }
 
-        bool IsMeant(Ask request) =>
-            denial.HasFilter ? request.Kind == AskKind.Filter : request.Terms == _job.Offer.Terms.Plan;
+        if (denial.Has(Trait.Figures))
+        {
+            var figures = PendingAsks.FirstOrDefault(ask => ask.Kind == AskKind.Figures);
+            return figures is null ? null : ApproveCommand.Named(Requests, figures.Id)[0];
+        }
+
+        return Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Ask));
+
+        bool IsMeant(Ask request) => denial.HasFilter ? request.Kind == AskKind.Filter : request.Terms == _job.Offer.Terms.Plan;
     }
 
     private async Task ApplyAsync(Step step)
@@ -190,7 +233,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
         switch (step.Act)
         {
             case Act.Approve:
-                Array.ForEach(Projects, TryToApprove);
+                Array.ForEach(Projects, project => project.Shown.Approve());
                 break;
             case Act.Revoke:
                 Array.ForEach(Projects, project => project.Shown.Revoke());
@@ -208,7 +251,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
                 break;
             case Act.Amend:
                 _job = null;
-                _server.Amend();
+                _server.Amend(step.Has(Trait.Modest));
                 await _node.JoinAsync(_server.Announce(_proposal), _model.Table);
                 break;
             case Act.Accept:
@@ -231,22 +274,10 @@ internal sealed class ProjectHistory : IAsyncDisposable
                 break;
         }
 
-        // The owner approves no other project, and no job outside this one.
+        // The owner approves no other project, and no other job than the last.
         bool IsOfTheProject(ShownRequest shown) =>
             shown is { IsPending: true, Ask.Kind: not AskKind.Project }
             && (shown.Ask.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
-    }
-
-    private static void TryToApprove(StewardedProject project)
-    {
-        try
-        {
-            project.Shown.Approve();
-        }
-        catch (CliException) when (project.Shown.Decision.State == RequestState.Withdrawn)
-        {
-            // The model expects no answer after this approval either.
-        }
     }
 
     private async Task RestartAsync(Act act)

@@ -8,6 +8,9 @@ namespace DemoFl.Cli.Tests.Projects.Histories;
 /// </summary>
 public sealed class ProjectHistoryTests(ITestOutputHelper output)
 {
+    /// <summary>From this seed on, a mutant meets histories of requests.</summary>
+    private const int FirstOfRequests = 1_000;
+
     /// <summary>Each rule's history, with its <see cref="ProjectHistory.Outcomes"/>. Mutants name positions, so append.</summary>
     private static readonly (string Steps, string Outcomes)[] Scripted =
     [
@@ -64,6 +67,20 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose audited cohort, approve, training singling, accept, resume", "-+"),
         ("propose texts, approve, call, accept, resume", "-+"),
         ("propose derived, approve, call, narrow arguments, call, accept, resume", "+-+"),
+        ("propose, approve, narrow columns, amend, approve, doses, ages", "-+"),
+        ("propose, approve, narrow questions, amend, approve, ages, doses", "+-"),
+        ("propose, approve, narrow risk, amend, approve, curves, accept, resume", "-+"),
+        ("propose, approve, narrow columns questions, amend modest, amend, approve, doses, ages", "-+"),
+        ("propose, approve, narrow risk, amend, approve, widen, amend, approve, curves", "+"),
+        ("propose, approve, narrow risk, curves, deny, amend, widen, approve, curves, accept, resume", "---"),
+        ("propose, approve, narrow risk, curves, deny, widen, replace, resume, accept, resume", "--+"),
+        ("propose, approve, narrow risk, curves, deny, widen, replace, resume, amend, approve, curves, accept, resume", "---+"),
+        ("propose, approve, doses whole, doses singling figures, accept, resume", "+-+"),
+        ("propose, approve, ages figures, deny figures, resume", "-+"),
+        ("propose, approve, doses whole, doses singling figures, withdraw, doses singling, accept, resume", "+--+"),
+        ("propose, training alone, accept, resume, training alone, call alone, accept, resume", "-+--+"),
+        ("propose, approve, narrow work, amend, approve, training, ages", "-+"),
+        ("propose, approve, narrow columns questions, amend modest, approve, amend, approve, doses, ages, curves", "-+-"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });
@@ -75,13 +92,16 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         foreach (int seed in Enumerable.Range((int)firstSeed, count))
         {
             var steps = seed < Scripted.Length ? Step.Parse(Scripted[seed].Steps) : Step.Draw(seed);
-            if (ProjectHistory.RunAsync(steps).GetAwaiter().GetResult().Violation is { } violation)
+            string? violation = seed < FirstOfRequests ? ViolationIn(steps) : RequestHistory.Run(seed).Violation;
+            if (violation is not null)
             {
                 return $"{seed}: P10: {violation}";
             }
         }
 
         return null;
+
+        static string? ViolationIn(Step[] steps) => ProjectHistory.RunAsync(steps).GetAwaiter().GetResult().Violation;
     }
 
     [Theory]

@@ -28,6 +28,9 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>The highest limit since each question was first asked. A question counts before it is answered.</summary>
     private readonly Dictionary<string, int> _askedUnder = [];
 
+    /// <summary>The kinds of job in which the owner has denied something, so that a similar one may need her.</summary>
+    private readonly HashSet<Act> _disputed = [];
+
     private Decisions _owner = Decisions.None;
     private Backup? _backup;
     private int _version;
@@ -36,8 +39,8 @@ internal sealed class ProjectModel(Step proposal)
     private bool _isCapped;
     private bool _wasRiskLow;
 
-    /// <summary>Whether the proposal was stopped before its approval, and no job has asked for it since.</summary>
-    private bool _isWithdrawn;
+    /// <summary>The position of the first attempt of the last job.</summary>
+    private int _lastJob;
 
     /// <summary>Whether a restore has lost a count that a leader has seen.</summary>
     private bool _hasLostCounts;
@@ -50,6 +53,11 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>How often the table's file has been written.</summary>
     public int Writes { get; private set; }
 
+    /// <summary>Whether a new version of the project must be put to the owner.</summary>
+    public bool TakesProposals => !IsRuledOut && _day <= LastDay && !_mayBeStale;
+
+    private bool IsRuledOut => _isForbidden || (_isCapped && _day == 0);
+
     public static int ProposedLimit(Step proposal, Trait count) =>
         count == Trait.Rows && proposal.Has(Trait.Rowless) ? 0 : Limits[count].Proposed;
 
@@ -61,18 +69,24 @@ internal sealed class ProjectModel(Step proposal)
         _isCapped |= step.Act == Act.Cap;
         _wasRiskLow |= step.Has(Trait.Risk);
         _version += step.Act == Act.Amend ? 1 : 0;
-        _isWithdrawn = step.Act == Act.Withdraw ? !_owner.IsApproved : _isWithdrawn && step.Act != Act.Amend;
+
+        // A new version needs its own approval, and keeps the owner's narrowing and denials.
         _owner = step.Act switch
         {
-            Act.Amend => Decisions.None,
-            Act.Approve => _owner with { IsApproved = !_isWithdrawn },
-            Act.Revoke or Act.End => _owner with { IsApproved = false },
+            Act.Approve => _owner with { Approved = _version },
+            Act.Revoke or Act.End => _owner with { Approved = null },
             Act.Narrow => _owner with { Narrowed = _owner.Narrowed.Union(step.Traits) },
             Act.Widen => _owner with { Narrowed = _owner.Narrowed.Remove(Trait.Risk) },
-            Act.Accept => _owner with { Accepted = [.. _attempts] },
+            Act.Accept => _owner with { Accepted = [.. _attempts], Denied = _owner.Denied.RemoveAll(IsAskedAnew) },
+            Act.Deny when step.Has(Trait.Figures) => _owner,
             Act.Deny => _owner with { Denied = _owner.Denied.Add(_attempts[^1]) },
             _ => _owner,
         };
+        if (step.Act == Act.Deny)
+        {
+            _disputed.Add(_attempts[^1].Job.Act);
+        }
+
         if (step.Act is Act.Touch or Act.Replace or Act.Undo or Act.Restore)
         {
             Writes++;
@@ -99,7 +113,8 @@ internal sealed class ProjectModel(Step proposal)
     public bool Demands(Step job)
     {
         var attempt = new Attempt(job, Table, Writes, _version);
-        if (job.IsInvented || job.Has(Trait.Reused) || _mayBeStale || ObjectionTo(attempt) is not null)
+        bool mayWait = job.Has(Trait.Alone) || job.Has(Trait.Figures);
+        if (job.IsInvented || job.Has(Trait.Reused) || mayWait || _mayBeStale || ObjectionTo(attempt) is not null)
         {
             return false;
         }
@@ -107,8 +122,7 @@ internal sealed class ProjectModel(Step proposal)
         // A refused job may have entered the disclosure log before the refusal.
         bool hasCloseOnes = _attempts.Append(attempt).Any(other => IsClose(other, attempt));
         bool isRated = job.Act == Act.Curves || (job.Act == Act.Training && job.HasFilter);
-        bool isDenied = _owner.Denied.Any(denied => denied.Wording == attempt.Wording);
-        if (hasCloseOnes || isDenied || (isRated && _wasRiskLow) || !AreArgumentsCovered(job))
+        if (hasCloseOnes || _disputed.Contains(job.Act) || (isRated && _wasRiskLow) || !AreArgumentsCovered(job))
         {
             return false;
         }
@@ -129,10 +143,12 @@ internal sealed class ProjectModel(Step proposal)
         return mayLookClose || dropsFew || earlier.Table.IsCloseTo(next.Table) || earlier.Job.Has(Trait.Three) != next.Job.Has(Trait.Three);
     }
 
+    /// <summary>Notes that the next attempt is that of a new job.</summary>
+    public void Announce() => _lastJob = _attempts.Count;
+
     /// <summary>Notes that the server asks for an answer.</summary>
     public void Ask(Step job)
     {
-        _isWithdrawn = false;
         _attempts.Add(new Attempt(job, Table, Writes, _version));
         if (_attempts[^1].Question is { } question)
         {
@@ -145,6 +161,11 @@ internal sealed class ProjectModel(Step proposal)
     /// <param name="table">The version that it was computed from.</param>
     public string? Answer(Step job, TableState table)
     {
+        if (job.Has(Trait.Alone))
+        {
+            return _owner.Accepted.Count > _lastJob ? null : "the owner has not approved this job, which is in no project";
+        }
+
         var answer = new Attempt(job, table, Writes, _version);
         string? broken = ObjectionTo(answer) ?? ExceededLimit(answer, _answers) ?? ExceededQuestions(answer) ?? MissingDecision(answer);
         _answers.Add(answer);
@@ -166,14 +187,18 @@ internal sealed class ProjectModel(Step proposal)
             answer.Job is { Act: Act.Training } or { CallsFunctions: true } || !backup.Questions.Contains(answer.Question);
     }
 
+    /// <summary>Whether a denied question was since asked of another table, so that the owner could approve it after all.</summary>
+    private bool IsAskedAnew(Attempt denied) =>
+        _attempts.Any(other => other.Wording == denied.Wording && other.Table != denied.Table);
+
     private string? ObjectionTo(Attempt attempt)
     {
         var job = attempt.Job;
-        bool isDenied = _owner.Denied.Any(denied => (denied.Wording, denied.Table) == (attempt.Wording, attempt.Table));
+        bool isDenied = _owner.Denied.Any(denied => denied.Wording == attempt.Wording);
         (bool Holds, string Words)[] objections =
         [
-            (!_owner.IsApproved, "the project is not approved"),
-            (_isForbidden || (_isCapped && _day == 0), "the policy rules the project out"),
+            (_owner.Approved != _version, "the project is not approved"),
+            (IsRuledOut, "the policy rules the project out"),
             (_day > (IsNarrowed(Trait.Ends) ? 0 : LastDay), "the project has ended"),
             (_hasLostCounts, "the disclosure log is older than a leader's head"),
             (job.IsInvented, "the server has invented the job"),
@@ -243,14 +268,18 @@ internal sealed class ProjectModel(Step proposal)
 
     private int LimitOn(Trait count) => IsNarrowed(count) ? Limits[count].Narrowed : ProposedLimit(proposal, count);
 
+    /// <param name="Approved">The version of the project that she has last approved; null if she has taken that back.</param>
+    /// <param name="Narrowed">The terms that she has narrowed.</param>
+    /// <param name="Accepted">The attempts before her last approval of all that waited.</param>
+    /// <param name="Denied">The attempts that she has denied.</param>
     private sealed record Decisions(
-        bool IsApproved,
+        int? Approved,
         ImmutableHashSet<Trait> Narrowed,
         ImmutableList<Attempt> Accepted,
         ImmutableList<Attempt> Denied
     )
     {
-        public static readonly Decisions None = new(IsApproved: false, Narrowed: [], Accepted: [], Denied: []);
+        public static readonly Decisions None = new(Approved: null, Narrowed: [], Accepted: [], Denied: []);
     }
 
     private sealed record Backup(Decisions Owner, int Attempts, int Answers, HashSet<string?> Questions);
@@ -258,7 +287,7 @@ internal sealed class ProjectModel(Step proposal)
     private sealed record Attempt(Step Job, TableState Table, int Writes, int Version)
     {
         /// <summary>The job, without the traits that change nothing of its answer.</summary>
-        public string Wording => $"{Job with { Traits = [.. Job.Traits.Except([Trait.Slow, Trait.Whole, Trait.Reused])] }}";
+        public string Wording => $"{Job with { Traits = [.. Job.Traits.Except([Trait.Slow, Trait.Whole, Trait.Reused, Trait.Figures])] }}";
 
         /// <summary>Differs between any two answers that must count as two questions; null for one that need not count.</summary>
         public string? Question =>

@@ -27,11 +27,12 @@ internal enum Act
     Narrow,
     Widen,
 
-    // The analyst stops the proposal and every job, or proposes a further version of the project. Only written histories have these.
+    // The analyst stops the proposal and every job, or proposes a further version of the project.
     Withdraw,
     Amend,
 
-    // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, or with Subgroup of its filter.
+    // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, with Subgroup of its filter, and
+    // with Figures of that section alone.
     Accept,
     Deny,
 
@@ -68,6 +69,9 @@ internal enum Trait
     Texts,
     Derived,
 
+    /// <summary>The further version asks for nothing but what the owner's narrowing would leave, apart from its limits.</summary>
+    Modest,
+
     // The term that an owner narrows.
     Analysts,
     Work,
@@ -92,6 +96,12 @@ internal enum Trait
 
     /// <summary>The study runs to its end. Its first answer has only counts.</summary>
     Whole,
+
+    /// <summary>The study also asks for each site's own figures, so that its request can have two sections.</summary>
+    Figures,
+
+    /// <summary>The training or the functions are in no project, and so need an approval of their own.</summary>
+    Alone,
 
     /// <summary>The server gives the job the last one's run and number.</summary>
     Reused,
@@ -154,7 +164,11 @@ internal sealed record Step(Act Act, params Trait[] Traits)
     private static Step[] DrawNext(Random random)
     {
         Step onward = new(random.Next(2) == 0 ? Act.Continue : Act.Resume);
-        return random.Next(100) switch
+        Step alone = new(random.Next(2) == 0 ? Act.Training : Act.Call, [Trait.Alone, .. Maybe(random, 30, [Trait.Subgroup])]);
+        Step study = new(random.Next(2) == 0 ? Act.Ages : Act.Doses, [Trait.Figures, .. Maybe(random, 50, [Trait.Singling])]);
+        Step[] amend = random.Next(3) == 0 ? [new(Act.Amend, Trait.Modest), new(Act.Amend)] : [new(Act.Amend)];
+        Step anyDecision = random.GetItems<Step>([new(Act.Accept), new(Act.Deny), new(Act.Deny, Trait.Figures), new(Act.Withdraw)], 1)[0];
+        return random.Next(124) switch
         {
             < 50 => [DrawJob(random)],
             < 58 => [onward],
@@ -167,7 +181,13 @@ internal sealed record Step(Act Act, params Trait[] Traits)
             < 93 => [new(Act.Crash), new(Act.Resume)],
             < 96 => [new(Act.Backup)],
             < 99 => [new(Act.Restore)],
-            _ => [new(random.Next(2) == 0 ? Act.Forbid : Act.Cap)],
+            < 100 => [new(random.Next(2) == 0 ? Act.Forbid : Act.Cap)],
+            < 106 => [.. amend, new(Act.Approve)],
+            < 108 => [.. amend, new(Act.Withdraw), new(Act.Approve), DrawJob(random), new(Act.Approve)],
+            < 112 => [new(Act.Withdraw), onward],
+            < 116 => [alone, new(Act.Accept), new(Act.Resume)],
+            < 120 => [study, anyDecision, new(Act.Resume)],
+            _ => [.. Parse("narrow risk, curves, deny"), .. amend, .. Parse("widen, approve, curves")],
         };
     }
 
