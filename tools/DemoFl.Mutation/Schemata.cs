@@ -73,6 +73,7 @@ internal sealed class Schemata(Func<string, string> sourceOf)
         member switch
         {
             BaseMethodDeclarationSyntax { Body: { } block } => new Body(block.Span, block.ToString(), IsProperty: false),
+            AccessorDeclarationSyntax { Body: { } block } => new Body(block.Span, block.ToString(), IsProperty: false),
             MethodDeclarationSyntax { ExpressionBody: { } arrow } method => BodyOf(member, arrow, method.ReturnType),
             PropertyDeclarationSyntax { ExpressionBody: { } arrow } property => BodyOf(member, arrow, property.Type),
             _ => null,

@@ -109,7 +109,7 @@ public sealed class LastingDecisionTests
         await ApproveCommand.Create().RunAsync(sections[1].Ask.Id, "--deny", "--state", service.Folder["north"]);
         Array.ForEach(service.Pending, request => request.Approve());
 
-        Assert.Equal("XXX", await service.ResultAsync(job));
+        Assert.Contains("no figures of single sites", await service.ResultAsync(job), StringComparison.Ordinal);
         Assert.Equal(RequestState.Denied, sections[1].Place.Approvals.StateOf(sections[1].Ask.Id));
     }
 

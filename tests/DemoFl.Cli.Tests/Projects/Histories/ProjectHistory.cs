@@ -167,7 +167,13 @@ internal sealed class ProjectHistory : IAsyncDisposable
         _model.Announce();
         _job = _server.Announce(step);
         string? broken = await AskAsync(_job, joins: true, answers: !step.Has(Trait.Slow));
-        return isDemanded && Outcomes.EndsWith('-') ? $"a job within the terms is not answered ({_node.Refusal})" : broken;
+        if (!isDemanded || Outcomes.EndsWith('+'))
+        {
+            return broken;
+        }
+
+        var findings = PendingAsks.Where(ask => _sections.Contains(ask.Id)).Select(ask => ask.Summary?.Worst.Text);
+        return $"a job within the terms is not answered ({string.Join(' ', findings.Prepend(_node.Refusal))})";
     }
 
     private async Task<string?> AskAsync(ServedJob job, bool joins, bool answers)
@@ -233,10 +239,10 @@ internal sealed class ProjectHistory : IAsyncDisposable
         switch (step.Act)
         {
             case Act.Approve:
-                Array.ForEach(Projects, project => project.Shown.Approve());
+                Array.ForEach(Projects, project => SectionOf(project).Approve());
                 break;
             case Act.Revoke:
-                Array.ForEach(Projects, project => project.Shown.Revoke());
+                Array.ForEach(Projects, project => SectionOf(project).Revoke());
                 break;
             case Act.End:
                 Array.ForEach(Projects, project => project.End());
@@ -279,6 +285,13 @@ internal sealed class ProjectHistory : IAsyncDisposable
             shown is { IsPending: true, Ask.Kind: not AskKind.Project }
             && (shown.Ask.Job is not { } job || job.Id == JobRequests.IdOf(_job!.Offer));
     }
+
+    /// <summary>The project without the other sections of a job that waits for it.</summary>
+    private static ShownRequest SectionOf(StewardedProject project) =>
+        project.Shown with
+        {
+            Request = new Request([new FiledSection(project.Project.Place, project.Project.Decision)]),
+        };
 
     private async Task RestartAsync(Act act)
     {

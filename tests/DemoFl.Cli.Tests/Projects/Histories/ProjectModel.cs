@@ -138,7 +138,8 @@ internal sealed class ProjectModel(Step proposal)
     {
         // Code is compared column by column, and rows have no identity. After a new export, a column with two values can therefore look
         // as if a few persons had changed, and the node cannot rule that out.
-        bool mayLookClose = next.Job.CallsFunctions && earlier.Table.Generation != next.Table.Generation;
+        bool hasCode = earlier.Job.CallsFunctions || next.Job.CallsFunctions;
+        bool mayLookClose = hasCode && earlier.Table.Generation != next.Table.Generation;
         bool dropsFew = earlier.Job.Has(Trait.Singling) || earlier.Job.Has(Trait.Nearby);
         return mayLookClose || dropsFew || earlier.Table.IsCloseTo(next.Table) || earlier.Job.Has(Trait.Three) != next.Job.Has(Trait.Three);
     }
