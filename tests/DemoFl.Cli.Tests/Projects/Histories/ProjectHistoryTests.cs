@@ -91,8 +91,7 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
     {
         foreach (int seed in Enumerable.Range((int)firstSeed, count))
         {
-            var steps = seed < Scripted.Length ? Step.Parse(Scripted[seed].Steps) : Step.Draw(seed);
-            string? violation = seed < FirstOfRequests ? ViolationIn(steps) : RequestHistory.Run(seed).Violation;
+            string? violation = seed < FirstOfRequests ? ViolationInProject(seed) : RequestHistory.Run(seed).Violation;
             if (violation is not null)
             {
                 return $"{seed}: P10: {violation}";
@@ -101,7 +100,11 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
 
         return null;
 
-        static string? ViolationIn(Step[] steps) => ProjectHistory.RunAsync(steps).GetAwaiter().GetResult().Violation;
+        static string? ViolationInProject(int seed)
+        {
+            var steps = seed < Scripted.Length ? Step.Parse(Scripted[seed].Steps) : Step.Draw(seed);
+            return ProjectHistory.RunAsync(steps).GetAwaiter().GetResult().Violation;
+        }
     }
 
     [Theory]

@@ -136,10 +136,11 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether the node's tests of the rows may find a job close to an earlier one.</summary>
     private static bool IsClose(Attempt earlier, Attempt next)
     {
-        // Code is compared column by column, and rows have no identity. After a new export, a column with two values can therefore look
-        // as if a few persons had changed, and the node cannot rule that out.
+        // Code and filters are compared column by column, and rows have no identity. After a new export, a column with two values can
+        // therefore look as if a few persons had changed, and the node cannot rule that out.
         bool hasCode = earlier.Job.CallsFunctions || next.Job.CallsFunctions;
-        bool mayLookClose = hasCode && earlier.Table.Generation != next.Table.Generation;
+        bool haveFilters = earlier.Job.HasFilter && next.Job.HasFilter;
+        bool mayLookClose = (hasCode || haveFilters) && earlier.Table.Generation != next.Table.Generation;
         bool dropsFew = earlier.Job.Has(Trait.Singling) || earlier.Job.Has(Trait.Nearby);
         return mayLookClose || dropsFew || earlier.Table.IsCloseTo(next.Table) || earlier.Job.Has(Trait.Three) != next.Job.Has(Trait.Three);
     }

@@ -68,7 +68,7 @@ internal sealed class RequestHistory : IDisposable
 
     private ConsentPlace Dataset => ConsentPlace.OfDataset("table", _folder["table.book"]);
 
-    private Request[] Requests => _desk.RequestsIn([Jobs, Dataset]).OrderBy(Describe, StringComparer.Ordinal).ToArray();
+    private Request[] Requests => [.. _desk.RequestsIn([Jobs, Dataset]).OrderBy(Describe, StringComparer.Ordinal)];
 
     public static RequestHistory Run(int seed)
     {
@@ -294,12 +294,13 @@ internal sealed class RequestHistory : IDisposable
         }
 
         read = isWhole ? read : new Request([Any(read.Sections)]);
-        Decide(_desk.RequestsIn([Jobs, Dataset]).FirstOrDefault(now => now.Digest == read.Digest) ?? read, Any(Decisions));
+        Decide(Array.Find(Requests, now => now.Digest == read.Digest) ?? read, Any(Decisions));
     }
 
     private void DecideByEarlierNumber()
     {
-        if (_read is not { Sections.Length: > 1 } || Array.Find(_desk.Numbered(Requests), now => now.Number == _read.Number) is not { } found)
+        var found = Array.Find(_desk.Numbered(Requests), request => request.Number == _read?.Number);
+        if (found is null || _read is not { Sections.Length: > 1 })
         {
             return;
         }
