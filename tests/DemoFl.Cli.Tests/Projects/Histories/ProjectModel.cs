@@ -136,11 +136,10 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether the node's tests of the rows may find a job close to an earlier one.</summary>
     private static bool IsClose(Attempt earlier, Attempt next)
     {
-        // Code and filters are compared column by column, and rows have no identity. After a new export, a column with two values can
-        // therefore look as if a few persons had changed, and the node cannot rule that out.
-        bool hasCode = earlier.Job.CallsFunctions || next.Job.CallsFunctions;
-        bool haveFilters = earlier.Job.HasFilter && next.Job.HasFilter;
-        bool mayLookClose = (hasCode || haveFilters) && earlier.Table.Generation != next.Table.Generation;
+        // Tables are compared column by column, and rows have no identity. After a new export, a column with two values can therefore
+        // look as if a few persons had changed, and the node cannot rule that out.
+        bool mayShareOne = next.Job.CallsFunctions || (earlier.Job.ReadsTwoValuedColumn && next.Job.ReadsTwoValuedColumn);
+        bool mayLookClose = mayShareOne && earlier.Table.Generation != next.Table.Generation;
         bool dropsFew = earlier.Job.Has(Trait.Singling) || earlier.Job.Has(Trait.Nearby);
         return mayLookClose || dropsFew || earlier.Table.IsCloseTo(next.Table) || earlier.Job.Has(Trait.Three) != next.Job.Has(Trait.Three);
     }

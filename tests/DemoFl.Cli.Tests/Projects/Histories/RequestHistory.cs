@@ -294,7 +294,14 @@ internal sealed class RequestHistory : IDisposable
         }
 
         read = isWhole ? read : new Request([Any(read.Sections)]);
-        Decide(Array.Find(Requests, now => now.Digest == read.Digest) ?? read, Any(Decisions));
+        var decision = Any(Decisions);
+        var present = Array.Find(Requests, now => now.Digest == read.Digest);
+
+        // If only its lead or its further sections have changed, she must read it again, but no version is at stake.
+        if (present is not null || read.Sections is [_] || !WantsOf(read).All(_model.IsCurrent))
+        {
+            Decide(present ?? read, decision);
+        }
     }
 
     private void DecideByEarlierNumber()

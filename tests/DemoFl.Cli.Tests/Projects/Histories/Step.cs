@@ -138,6 +138,8 @@ internal sealed record Step(Act Act, params Trait[] Traits)
 
     public bool HasFilter => Has(Trait.Subgroup) || Has(Trait.Singling) || Has(Trait.Nearby);
 
+    public bool ReadsTwoValuedColumn => HasFilter || Act is not (Act.Ages or Act.Doses);
+
     public static Step[] Parse(string history) => [.. history.Split(", ").Select(step => Of(step.Split(' ')))];
 
     /// <summary>A history in which the owner approves the project early, and mostly leaves it approved.</summary>
