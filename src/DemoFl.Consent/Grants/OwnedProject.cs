@@ -56,8 +56,33 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
 
     /// <summary>Sets the scope at this site. The proposed terms stay its outer bound.</summary>
     /// <returns>False, and nothing is changed, if the request has since changed or gone.</returns>
-    public bool Narrow(ProjectScope scope) =>
-        new DecisionStore(Place).Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? found with { Narrowed = scope } : null);
+    public bool Narrow(ProjectScope scope)
+    {
+        var store = new DecisionStore(Place);
+        if (!store.Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? found with { Narrowed = scope } : null))
+        {
+            return false;
+        }
+
+        // A version that already waits inherits this too, as its request promises.
+        foreach (var other in VersionsOf(Place, Terms.Name).Where(other => other.Id != Id))
+        {
+            store.Update(other.Id, NarrowedUnlessApproved);
+        }
+
+        return true;
+
+        Decision? NarrowedUnlessApproved(Decision? found)
+        {
+            if (Of(Place, found) is not { IsApproved: false } version)
+            {
+                return null;
+            }
+
+            var inherited = version.Scope.NarrowedLike(Terms.Scope, scope);
+            return version.Scope.IsWithin(inherited) ? null : version.Decision with { Narrowed = inherited };
+        }
+    }
 
     /// <exception cref="InvalidDataException">The disclosure log is damaged.</exception>
     public ProjectCounts ReadUse() => File.Exists(Place.Book) ? DisclosureLogFile.Read(Place.Book).UseOf(Id).Used : new ProjectCounts();

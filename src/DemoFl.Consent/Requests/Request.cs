@@ -88,7 +88,7 @@ internal sealed record Request
 
     /// <summary>
     /// Identifies all sections. It changes with a decision only if that leaves an option to lead, because the owner would otherwise deny
-    /// the option by the number under which she has read the job.
+    /// the option by the number under which she has read the job. The same holds for an open option that has outlived its job.
     /// </summary>
     public string Digest
     {
@@ -96,13 +96,17 @@ internal sealed record Request
         {
             if (Sections is [var only])
             {
-                return only.Digest;
+                bool isOpenOption = only is { Ask.IsOptional: true, State: RequestState.Pending };
+                return isOpenOption ? Ask.IdOf($"alone\n{only.Digest}") : only.Digest;
             }
 
             FiledSection[] named = Lead.Ask.IsOptional ? [Lead, .. Sections] : Sections;
             return Ask.IdOf(string.Concat(named.Select(section => section.Digest)));
         }
     }
+
+    /// <summary>A required section after the first that the owner has denied, or null. No approval of the whole lifts that.</summary>
+    public FiledSection? DeniedPart => Sections.Skip(1).FirstOrDefault(section => section.Decision.IsRefusal && !section.Ask.IsOptional);
 
     /// <summary>Whether the owner has read all of it that is pending.</summary>
     public bool WasShown => Pending.All(section => section.ShownVersion == section.Ask.Digest);

@@ -40,6 +40,11 @@ internal sealed class RequestNumbers(string state)
                 numbers[request.Digest] = last;
 
                 // A section that outlives its job keeps the number, so that the next job's request gets the next one.
+                if (request.Sections is [var only])
+                {
+                    numbers[only.Digest] = last;
+                }
+
                 foreach (var section in request.Sections)
                 {
                     numbers.TryAdd(section.Digest, last);

@@ -8,7 +8,7 @@ internal static partial class MessageSources
     private static readonly string[] Projects =
     [
         "DemoFl.Cli", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Jobs", "DemoFl.Tables",
-        "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node", "DemoFl.Consent",
+        "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node", "DemoFl.Consent", "DemoFl.Sites",
     ];
 
     /// <summary>Each message with where it stands, its placeholders replaced by NUL.</summary>

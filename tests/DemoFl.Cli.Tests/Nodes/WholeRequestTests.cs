@@ -147,6 +147,47 @@ public sealed class WholeRequestTests : FolderTests
         Assert.Equal([RequestState.Pending, RequestState.Pending], _source.Approvals.All.Select(decision => decision.State));
     }
 
+    [Fact]
+    public async Task Approve_RequestWhoseCodeIsDenied_ApprovesNothing()
+    {
+        var code = FileJobWithCode();
+        await ShowAsync(1);
+        await ApproveAsync(code.Id, "--deny");
+
+        string message = "The code of this request is denied, so nothing was approved. "
+            + $"To lift that denial, revoke it first. Its ID is {code.Id}.";
+        await ApproveCommand.Create().RefusesAsync(["1", "--state", Folder.Path], ExitCode.Usage, message);
+
+        Assert.Matches("code is denied", await ApproveAsync(code.Id, "--show"));
+    }
+
+    [Fact]
+    public async Task Deny_NumberOfAJobThatHasEnded_LeavesItsColumnOfPersonsOpen()
+    {
+        FileJobWithCode();
+        await ShowAsync(1);
+        Node.Close((_, _) => true);
+
+        await ApproveAsync("1", "--deny");
+
+        Assert.Equal(RequestState.Pending, DemoFl.Consent.Gate.LastDecision(_source.Place, Person.Id)!.State);
+    }
+
+    [Fact]
+    public async Task Narrow_WhileANewVersionWaits_HoldsForThatToo()
+    {
+        var scope = new ProjectScope(["ana", "ben"], [ProjectWork.Training], [], new DateOnly(2999, 12, 31), Risk.Low, false, new());
+        var terms = new ProjectTerms("trial", "A trial", Names, MinSites: 3, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
+        var first = Propose(terms);
+        await ApproveAsync("1");
+        var second = Propose(terms with { Purpose = "A longer trial" });
+
+        OwnedProject.Find(_source.Place, first.Id)!.Narrow(scope with { Analysts = ["ana"] });
+        await ApproveAsync("2");
+
+        Assert.Equal(["ana"], OwnedProject.Find(_source.Place, second.Id)!.Scope.Analysts);
+    }
+
     private static Ask PlanWith(RequestFinding worst) =>
         new(AskKind.Plan, worst.Text, Flood)
         {

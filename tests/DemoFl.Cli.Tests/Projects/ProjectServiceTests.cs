@@ -311,7 +311,7 @@ public sealed class ProjectServiceTests
         await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["rounds"] < 99_995);
 
         await service.StewardAsync("north", "--end");
-        await service.FailureAsync(training, "withdrawn the project's approval");
+        await service.FailureAsync(training, "its owner has ended the project");
         await Assert.ThrowsAsync<CliException>(() => service.CallAsync(session, shift: 1));
         await service.UntilStandingAsync("north", standing => (string?)standing["state"] == "ended");
     }

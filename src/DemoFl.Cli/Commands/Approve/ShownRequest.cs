@@ -68,7 +68,12 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
         Array.ConvertAll(new Desk(state).RequestsIn(places), request => new ShownRequest(request, state));
 
     /// <summary>The request if an ID is its own, that section alone if it is a section's, and otherwise null.</summary>
-    public ShownRequest? Named(string id) => id == Ask.Id || id == $"{Number}" ? this : Alone(id);
+    public ShownRequest? Named(string id)
+    {
+        // A denied section leads its request, but its ID must not approve the job as well.
+        bool namesWhole = id == Ask.Id && Request.DeniedPart?.Ask.Id != id;
+        return namesWhole || id == $"{Number}" ? this : Alone(id);
+    }
 
     /// <summary>One section as a request of its own; null if none has this ID.</summary>
     public ShownRequest? Alone(string id)
@@ -120,6 +125,14 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
             throw new CliException(
                 "The request is withdrawn, because its job has ended. It returns if the analyst submits or resumes the job. "
                     + "To approve it in advance, first make it wait again with --revoke."
+            );
+        }
+
+        if (Request.DeniedPart is { Ask: var denied })
+        {
+            throw new CliException(
+                $"{WholeRequest.NameOf(denied)} of this request is denied, so nothing was approved. "
+                    + $"To lift that denial, revoke it first. Its ID is {denied.Id}."
             );
         }
 
