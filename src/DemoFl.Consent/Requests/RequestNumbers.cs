@@ -20,7 +20,7 @@ internal sealed class RequestNumbers(string state)
     public string CommandFor(Request request) =>
         $"`demofl approve {request.Number?.ToString() ?? request.Lead.Ask.Id} --show --state {state}`";
 
-    /// <summary>Numbers the requests that are new, and returns all numbers by digest. If the file cannot be used, owners go by IDs.</summary>
+    /// <summary>Numbers new requests, and returns all numbers by digest. If the file cannot be used, owners go by IDs.</summary>
     public Dictionary<string, int> Assign(Request[] requests)
     {
         try

@@ -31,7 +31,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         Assert.StartsWith("MEDIUM", request, StringComparison.Ordinal);
         Assert.DoesNotMatch("could be code|heartbeat|k-min|argument-rules", request);
 
-        await federation.ApproveAsync(6);
+        await federation.ApproveAsync();
         var faults = (await Assert.ThrowsAsync<CallFailedException>(() => refused)).Faults;
         Assert.Equal([CallFault.BadArguments], faults.Values.Distinct());
         Assert.Equal(3, InterpreterStarts);
@@ -46,7 +46,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         var call = job.CallAsync(Length("~ I(age[1])"), default);
         Assert.Matches(@"(?s)^HIGH.*length\(model, beta\).*checks none. A text among them could be code", await RequestAsync(federation));
 
-        await federation.ApproveAsync(6);
+        await federation.ApproveAsync();
         var ended = await Assert.ThrowsAsync<CliException>(() => call);
         Assert.Contains("declare other arguments", ended.Message, StringComparison.Ordinal);
     }
@@ -55,7 +55,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
 
     private static async Task<string> RequestAsync(FunctionsFederation federation)
     {
-        var text = (await federation.PendingAsync(6)).First(shown => shown.Ask.Job is not null).Text;
+        var text = (await federation.PendingAsync(3)).First(shown => shown.Ask.Job is not null).Text;
         return string.Join('\n', text.Summary.Select(line => line.Text).Concat(text.Details.SelectMany(section => section.Lines)));
     }
 
