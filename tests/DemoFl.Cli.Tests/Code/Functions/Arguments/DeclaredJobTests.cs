@@ -55,7 +55,10 @@ public sealed class DeclaredJobTests : CodeFolderTests
 
     private static async Task<string> RequestAsync(FunctionsFederation federation)
     {
-        var text = (await federation.PendingAsync(3)).First(shown => shown.Ask.Job is not null).Text;
+        // The job's section alone, because new code makes the whole request high risk whatever the declarations.
+        var whole = (await federation.PendingAsync(3))[0];
+        var job = whole.Request.Sections.Single(section => section.Ask.Job is not null);
+        var text = (whole with { Request = new DemoFl.Consent.Request([job]) }).Text;
         return string.Join('\n', text.Summary.Select(line => line.Text).Concat(text.Details.SelectMany(section => section.Lines)));
     }
 
