@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using DemoFl.Consent;
 
 namespace DemoFl.Cli.Tests;
 

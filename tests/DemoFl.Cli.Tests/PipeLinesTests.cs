@@ -1,5 +1,3 @@
-using DemoFl.Hosting.Processes;
-
 namespace DemoFl.Cli.Tests;
 
 public sealed class PipeLinesTests

@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Plans;

@@ -3,7 +3,6 @@ using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Plans;

@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Projects;

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
-using DemoFl.Reporting;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

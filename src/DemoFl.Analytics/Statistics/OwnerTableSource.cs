@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 using DemoFl.Tables;
 

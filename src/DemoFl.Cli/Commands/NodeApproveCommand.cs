@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 using DemoFl.Sites;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Standby;
 using DemoFl.Sites;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

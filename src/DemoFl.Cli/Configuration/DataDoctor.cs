@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Lab.Doctor;
 using DemoFl.Sites;

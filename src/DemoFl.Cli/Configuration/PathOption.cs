@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
 using DemoFl.Sites;
 using DemoFl.Tables;

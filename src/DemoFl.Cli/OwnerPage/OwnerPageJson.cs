@@ -5,7 +5,6 @@ using DemoFl.Analytics.Plans;
 using DemoFl.Cli.Commands;
 using DemoFl.Consent;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 
 namespace DemoFl.Cli.OwnerPage;
 

@@ -5,7 +5,6 @@ using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Marketplace;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 using Microsoft.AspNetCore.Http;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 using DemoFl.Sites;
 using Microsoft.AspNetCore.Http;

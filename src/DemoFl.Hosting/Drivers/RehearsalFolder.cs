@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
 using DemoFl.Sites;

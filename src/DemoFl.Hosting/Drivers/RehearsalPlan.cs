@@ -1,9 +1,7 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,4 @@
 using DemoFl.Functions;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
 using DemoFl.Sites;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Hosting.Runs;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

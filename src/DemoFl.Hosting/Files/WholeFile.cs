@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Runs;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

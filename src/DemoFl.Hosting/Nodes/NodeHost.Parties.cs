@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;

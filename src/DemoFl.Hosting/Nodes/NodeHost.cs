@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
@@ -8,7 +7,6 @@ using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 using DemoFl.Storage;

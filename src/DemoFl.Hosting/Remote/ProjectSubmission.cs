@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.V1;
 
 namespace DemoFl.Hosting.Remote;

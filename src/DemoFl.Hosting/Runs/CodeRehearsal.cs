@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Sites;
 using DemoFl.Storage;

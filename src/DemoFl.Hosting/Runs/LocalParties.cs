@@ -1,8 +1,6 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 

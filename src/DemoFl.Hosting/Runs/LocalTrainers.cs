@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;

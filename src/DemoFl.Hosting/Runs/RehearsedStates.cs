@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;

@@ -2,10 +2,8 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Hosting.Runs;

@@ -4,7 +4,6 @@ using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

@@ -1,7 +1,6 @@
 using System.Text;
 using DemoFl.Consent;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

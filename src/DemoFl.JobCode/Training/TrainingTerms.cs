@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

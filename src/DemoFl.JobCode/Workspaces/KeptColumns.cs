@@ -2,7 +2,6 @@ using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.JobCode;

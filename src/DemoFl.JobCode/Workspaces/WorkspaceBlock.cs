@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 

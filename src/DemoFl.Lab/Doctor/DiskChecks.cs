@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using DemoFl.Hosting.Runs;
 using DemoFl.Sites;
 
 namespace DemoFl.Lab.Doctor;

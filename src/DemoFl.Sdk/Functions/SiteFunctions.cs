@@ -1,7 +1,6 @@
 using System.Globalization;
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Sites;
 
 namespace DemoFl.Sdk;

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Connections;
 using DemoFl.Sites;
 using DemoFl.Tables;

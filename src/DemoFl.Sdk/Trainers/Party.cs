@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Sites;
 

@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Relay.Presence;
 
 namespace DemoFl.Relay.Jobs;

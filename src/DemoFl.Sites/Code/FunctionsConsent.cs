@@ -1,11 +1,8 @@
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Learning;
-using DemoFl.Node;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Sites;

@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Privacy;
 
 namespace DemoFl.Sites;
 

@@ -4,7 +4,6 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Trainers;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 

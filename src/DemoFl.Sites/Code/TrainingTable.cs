@@ -4,7 +4,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 
 namespace DemoFl.Sites;
 

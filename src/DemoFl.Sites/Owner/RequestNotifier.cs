@@ -4,7 +4,6 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Threading.Channels;
 using DemoFl.Consent;
-using DemoFl.Privacy;
 
 namespace DemoFl.Sites;
 

@@ -9,7 +9,6 @@ using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
-using DemoFl.Reporting;
 
 namespace DemoFl.Sites;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
 using DemoFl.Sites;

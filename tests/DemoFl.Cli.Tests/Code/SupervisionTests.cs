@@ -4,7 +4,6 @@ using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 using DemoFl.Storage;

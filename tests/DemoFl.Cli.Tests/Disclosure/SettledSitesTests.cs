@@ -1,7 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using static DemoFl.Cli.Tests.Disclosure.StrictConsortium;
 
 namespace DemoFl.Cli.Tests.Disclosure;

@@ -2,7 +2,6 @@ using DemoFl.Cli.Tests.Errors;
 using DemoFl.Cli.Tests.Hosts;
 using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Drivers;

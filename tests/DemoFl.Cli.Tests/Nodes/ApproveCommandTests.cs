@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Threading.Channels;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 using DemoFl.Sites;
 using DemoFl.Tables;

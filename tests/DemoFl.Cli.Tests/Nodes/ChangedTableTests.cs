@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Privacy;

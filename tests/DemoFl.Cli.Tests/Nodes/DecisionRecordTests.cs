@@ -1,9 +1,7 @@
 using DemoFl.Cli.Tests.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;

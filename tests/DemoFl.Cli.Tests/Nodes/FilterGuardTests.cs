@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;

@@ -1,9 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Nodes;

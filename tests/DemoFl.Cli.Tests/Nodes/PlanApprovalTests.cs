@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 using HoldKind = DemoFl.V1.HoldKind;
 

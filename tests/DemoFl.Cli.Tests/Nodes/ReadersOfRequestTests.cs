@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;

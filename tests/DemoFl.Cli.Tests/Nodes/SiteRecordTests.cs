@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;

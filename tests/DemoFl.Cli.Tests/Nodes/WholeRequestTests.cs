@@ -4,7 +4,6 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Sites;
 using DemoFl.Storage;

@@ -1,5 +1,4 @@
 using DemoFl.Cli.Tests.Errors;
-using DemoFl.Consent;
 using Xunit.Abstractions;
 
 namespace DemoFl.Cli.Tests.Processes;

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
-using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Sites;
 using DemoFl.V1;

@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
@@ -6,7 +5,6 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 

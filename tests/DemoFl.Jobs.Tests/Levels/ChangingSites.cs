@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
 using DemoFl.Sharing;

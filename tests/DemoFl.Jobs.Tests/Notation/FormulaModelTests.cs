@@ -2,7 +2,6 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
-using DemoFl.Privacy;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Notation;

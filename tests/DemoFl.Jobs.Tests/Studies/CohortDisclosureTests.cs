@@ -3,7 +3,6 @@ using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

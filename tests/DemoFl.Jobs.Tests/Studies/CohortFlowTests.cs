@@ -4,7 +4,6 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Truth;
-using DemoFl.Privacy;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Studies;

@@ -1,7 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Privacy;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs.Tests.Studies;

@@ -3,7 +3,6 @@ using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
 using DemoFl.Sharing;

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Jobs.Tests.Studies;

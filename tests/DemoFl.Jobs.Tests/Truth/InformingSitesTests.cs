@@ -1,7 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
-using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Truth;
 

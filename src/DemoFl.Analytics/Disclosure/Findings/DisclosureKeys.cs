@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;
 

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Disclosure;

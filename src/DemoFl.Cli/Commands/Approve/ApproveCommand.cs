@@ -4,7 +4,6 @@ using DemoFl.Cli.Configuration;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

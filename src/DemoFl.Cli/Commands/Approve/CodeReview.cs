@@ -1,7 +1,6 @@
 using System.Text;
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Privacy;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Commands;

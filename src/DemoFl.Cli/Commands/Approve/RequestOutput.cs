@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Consent;
-using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
 

@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

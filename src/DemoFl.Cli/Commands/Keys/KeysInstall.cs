@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DemoFl.Cli.Output;
-using DemoFl.Hosting.Runs;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

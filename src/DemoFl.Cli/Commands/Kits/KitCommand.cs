@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Kits;
-using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Sites;
 

@@ -1,10 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands.Privacy;
 

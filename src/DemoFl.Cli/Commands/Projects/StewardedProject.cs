@@ -2,7 +2,6 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands.Projects;

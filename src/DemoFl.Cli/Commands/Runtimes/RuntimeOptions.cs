@@ -1,9 +1,7 @@
 using System.CommandLine;
 using DemoFl.Cli.Configuration;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using static DemoFl.Jobs.JobSetting;
 

@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Tables;
 

@@ -3,7 +3,6 @@ using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
 using DemoFl.Functions;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Reporting;
 using DemoFl.Tables;
 

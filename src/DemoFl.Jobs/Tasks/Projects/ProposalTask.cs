@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;

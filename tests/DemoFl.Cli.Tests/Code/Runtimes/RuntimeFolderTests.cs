@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Nodes;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;

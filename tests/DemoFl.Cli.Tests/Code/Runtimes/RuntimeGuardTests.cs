@@ -1,5 +1,4 @@
 using DemoFl.Cli.Configuration;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Sites;
 

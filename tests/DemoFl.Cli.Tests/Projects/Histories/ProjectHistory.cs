@@ -1,6 +1,5 @@
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Sites;
