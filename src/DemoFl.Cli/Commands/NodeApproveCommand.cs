@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DemoFl.Cli.Commands;
-using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Lab.Doctor;

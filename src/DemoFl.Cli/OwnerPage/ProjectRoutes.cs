@@ -1,7 +1,6 @@
 using System.Text.Json;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Consent;
-using DemoFl.Privacy;
 using DemoFl.Sites;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using DemoFl.Functions;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;

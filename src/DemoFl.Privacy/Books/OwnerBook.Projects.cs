@@ -31,7 +31,7 @@ internal sealed partial class OwnerBook
                 string needed = cost.ReleasedRows > 0 ? "more" : $"{asked.Count:N0}";
                 throw new BookRefusalException(
                     $"the project's limit on {asked.Noun} leaves {left.Count:N0} at this site, and this needs {needed}; "
-                        + "propose the project again with a higher limit"
+                        + "propose the project again with a higher limit, or ask the owner if she has lowered it"
                 );
             }
         }

@@ -2,7 +2,6 @@ using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Learning;
-using DemoFl.Wire;
 
 namespace DemoFl.Sites;
 

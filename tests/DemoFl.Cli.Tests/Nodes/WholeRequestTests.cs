@@ -161,6 +161,18 @@ public sealed class WholeRequestTests : FolderTests
     }
 
     [Fact]
+    public async Task Show_WaitingJobThatGetsOtherCode_HasBothVersions()
+    {
+        FileJobWithCode();
+        FileJobWithCode(source: "def other(table): pass");
+
+        var (_, details) = await ShowAsync(2);
+
+        Assert.Contains("def total", details, StringComparison.Ordinal);
+        Assert.Contains("def other", details, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Deny_NumberOfAJobThatHasEnded_LeavesItsColumnOfPersonsOpen()
     {
         FileJobWithCode();
@@ -224,10 +236,14 @@ public sealed class WholeRequestTests : FolderTests
         return ask;
     }
 
-    private Ask FileJobWithCode(Risk risk = Risk.Medium, SandboxKind sandbox = SandboxKind.Bubblewrap)
+    private Ask FileJobWithCode(
+        Risk risk = Risk.Medium,
+        SandboxKind sandbox = SandboxKind.Bubblewrap,
+        string source = "def total(table): pass"
+    )
     {
         Directory.CreateDirectory(Folder["code"]);
-        Folder.Write("code/sites.py", "def total(table): pass");
+        Folder.Write("code/sites.py", source);
         var archive = CodeArchive.Load(Folder["code"]);
         var store = new CodeStore(Folder.Path, _source.Place.Name);
         store.Keep(archive);

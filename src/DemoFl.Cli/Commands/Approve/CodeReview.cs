@@ -8,18 +8,22 @@ namespace DemoFl.Cli.Commands;
 /// <summary>A request's code for its reviewer: the difference from the last approved version, and then every file.</summary>
 internal static class CodeReview
 {
-    /// <summary>The section about code; null if the request has none.</summary>
-    public static FiledSection? SectionIn(Request request) => Array.Find(request.Sections, section => section.Ask.Kind == AskKind.Code);
+    /// <summary>The sections about code. There are several if a server has announced other code for a waiting job.</summary>
+    public static IEnumerable<FiledSection> SectionsIn(Request request) => request.Sections.Where(one => one.Ask.Kind == AskKind.Code);
 
     /// <summary>Marks the code as shown; empty for other requests. Each line begins with '+', '-' or a space, and its number.</summary>
-    public static RequestSection[] Of(ShownRequest shown)
-    {
-        if (SectionIn(shown.Request) is not { } section)
-        {
-            return [];
-        }
+    public static RequestSection[] Of(ShownRequest shown) => [.. SectionsIn(shown.Request).SelectMany(code => Of(code, shown.StateFolder))];
 
-        var store = new CodeStore(shown.StateFolder, section.Place.Name);
+    public static RequestSection[] Of(CodeArchive code, CodeArchive? approved)
+    {
+        var changes = approved is null ? [] : Changes(approved, code);
+        var files = code.Files.Keys.Select(name => Listing(code, name));
+        return [.. changes, .. files];
+    }
+
+    private static RequestSection[] Of(FiledSection section, string state)
+    {
+        var store = new CodeStore(state, section.Place.Name);
         if (store.Find(section.Ask) is not { } code)
         {
             return [new("The node's copy of this code is damaged. It is replaced when the job is submitted again.", [])];
@@ -27,13 +31,6 @@ internal static class CodeReview
 
         store.MarkShown(section.Ask);
         return Of(code, store.ApprovedBefore(section.Decision.Time));
-    }
-
-    public static RequestSection[] Of(CodeArchive code, CodeArchive? approved)
-    {
-        var changes = approved is null ? [] : Changes(approved, code);
-        var files = code.Files.Keys.Select(name => Listing(code, name));
-        return [.. changes, .. files];
     }
 
     private static RequestSection Listing(CodeArchive code, string name)

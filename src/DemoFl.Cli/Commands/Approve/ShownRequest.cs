@@ -135,8 +135,7 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
             );
         }
 
-        var code = CodeReview.SectionIn(Request);
-        if (code is not null && !new CodeStore(StateFolder, code.Place.Name).WasShown(code.Ask))
+        if (CodeReview.SectionsIn(Request).Any(code => !new CodeStore(StateFolder, code.Place.Name).WasShown(code.Ask)))
         {
             throw new CliException("Nobody has been shown this code yet. Read it first, with --show or on the owner's page.");
         }

@@ -11,10 +11,10 @@ namespace DemoFl.Cli.Commands.Projects;
 /// <param name="Project">The project.</param>
 internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project)
 {
-    /// <summary>The projects among some requests.</summary>
+    /// <summary>The projects among some requests, each once, even if several jobs wait for it.</summary>
     public static StewardedProject[] In(IEnumerable<ShownRequest> requests) =>
         [
-            .. from shown in requests
+            .. from shown in requests.DistinctBy(shown => shown.Request.Sections[0].Digest)
             let first = shown.Request.Sections[0]
             let project = OwnedProject.Of(first.Place, first.Decision)
             where project is not null

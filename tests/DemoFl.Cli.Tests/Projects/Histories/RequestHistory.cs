@@ -312,8 +312,9 @@ internal sealed class RequestHistory : IDisposable
             return;
         }
 
-        // A section that has outlived its request keeps the number.
-        bool hasSameLead = found.Sections is [_] || found.Lead.Ask.IsOptional == _read.Lead.Ask.IsOptional;
+        // A section that has outlived its request keeps the number, unless it is an open option.
+        bool keepsNumber = found.Sections is [not { Ask.IsOptional: true, State: RequestState.Pending }];
+        bool hasSameLead = keepsNumber || found.Lead.Ask.IsOptional == _read.Lead.Ask.IsOptional;
         _steps.Add($"use the number of {Describe(_read)}");
         Require(!WantsOf(found).Except(WantsOf(_read)).Any(), "a number stands for other sections than the owner has read");
         Require(hasSameLead, "a number stands for a job and for one of its options");
@@ -324,14 +325,16 @@ internal sealed class RequestHistory : IDisposable
     {
         int writes = request.Sections.Length > 1 && _random.Next(4) == 0 ? 1 + _random.Next(2) : int.MaxValue;
         bool isCurrent = WantsOf(request).All(_model.IsCurrent);
+        bool isPossible = decision != Standing.Approved || _model.MayApprove(WantsOf(request));
         _steps.Add($"{decision} {Describe(request)}");
         List<Want> written = [];
         try
         {
             var decided = _desk.Decide(request, Enum.Parse<RequestState>($"{decision}"), note: "", Write);
             Require(isCurrent || written is [], "a decision holds for a version that the owner has not read");
-            Require(!isCurrent || decided is not null, "a decision is not recorded");
-            if (isCurrent)
+            Require(isPossible || written is [], "an approval lifts the denial of a section");
+            Require(!isCurrent || !isPossible || decided is not null, "a decision is not recorded");
+            if (isCurrent && isPossible)
             {
                 _model.Decide(WantsOf(request), WantOf(request.Lead.Ask), decision);
             }

@@ -58,6 +58,9 @@ internal sealed class RequestModel
         return undecided.Any(need => need.IsAwaited || !need.Want.IsOptional) ? Outcome.Asks : Outcome.Passes;
     }
 
+    /// <summary>Approving a request lifts the denial of its first section, but not that of another required one.</summary>
+    public bool MayApprove(Want[] sections) => sections.Skip(1).All(want => want.IsOptional || !Has(want, Standing.Denied));
+
     /// <summary>Follows a decision on a request, given by the sections that the owner has read and the one that headed them.</summary>
     public void Decide(Want[] sections, Want heading, Standing decision)
     {
