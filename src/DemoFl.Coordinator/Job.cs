@@ -52,12 +52,22 @@ internal sealed record Job(
         {
             if (Subject is null)
             {
-                return new TrainingDefinition(this) { Task = Traits, Rules = Rules, Ended = Ended };
+                return new TrainingDefinition(this)
+                {
+                    Task = Traits,
+                    Rules = Rules,
+                    Ended = Ended,
+                };
             }
 
             var begin = Begin ?? new SubjectState(Blob.CopyOf(Start.Span));
             var rounds = Submission.GivenKeys is { } keys ? Subject.WithGivenKeys(keys) : Subject;
-            return new SumsDefinition(rounds, begin, Parameters.Length) { Task = Traits, Rules = Rules, Ended = Ended };
+            return new SumsDefinition(rounds, begin, Parameters.Length)
+            {
+                Task = Traits,
+                Rules = Rules,
+                Ended = Ended,
+            };
         }
     }
 

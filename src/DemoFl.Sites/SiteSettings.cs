@@ -1,5 +1,5 @@
-using DemoFl.Identity;
 using DemoFl.Functions;
+using DemoFl.Identity;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

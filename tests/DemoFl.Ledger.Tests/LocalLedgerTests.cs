@@ -84,7 +84,12 @@ public sealed class LocalLedgerTests
         var seen = new SyntheticLedger.Seen { OnRefused = forged.Set };
 
         var last = await LocalLedger.RunAsync(
-            stop: null, LedgerStart.Of(made.Terms), [.. holders, .. made.Holders.Skip(5)], 2, seen, default
+            stop: null,
+            LedgerStart.Of(made.Terms),
+            [.. holders, .. made.Holders.Skip(5)],
+            2,
+            seen,
+            default
         );
 
         Assert.Equal(2, last.Height);

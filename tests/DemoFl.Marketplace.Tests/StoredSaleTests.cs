@@ -50,7 +50,15 @@ public sealed class StoredSaleTests
         Assert.Equal(before - request.Money, await market.Buyer.BalanceAsync(default));
         await market.StopServerAsync();
         var sales = new SaleStore(Path.Combine(market.Folder, "market", "sales"), TimeProvider.System);
-        sales.Add(new SaleFacts { Id = signed.Id(), Request = signed, Number = number, Stage = SaleStage.Ordered });
+        sales.Add(
+            new SaleFacts
+            {
+                Id = signed.Id(),
+                Request = signed,
+                Number = number,
+                Stage = SaleStage.Ordered,
+            }
+        );
         await market.StartServerAsync();
         await market.Until(market.Buyer, m => m.Sales.Any(sale => sale.Id == signed.Id() && sale.Facts.Stage == SaleStage.Stopped));
 

@@ -104,13 +104,7 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
     }
 
     /// <summary>In a project, the rows outside the cohort hide nobody, because another job can leave out just those.</summary>
-    private Ask Describe(
-        Ask request,
-        RowFilter filter,
-        SchemaRows rows,
-        IEnumerable<int> fields,
-        CancellationToken cancellation
-    )
+    private Ask Describe(Ask request, RowFilter filter, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)
     {
         var cohort = source.Project?.Terms.Where is { } where ? new RowFilter(where, rows.Schema) : null;
         rows.Warns = false;

@@ -101,9 +101,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     /// <summary>The request again if the plan now reveals more than its owner was told; otherwise null.</summary>
     public Ask? RevealsMore() =>
-        TableVersion.Of(offer, source, cancellation) is var version
-        && Known is { } known
-        && known.Ask.Version == version.Digest
+        TableVersion.Of(offer, source, cancellation) is var version && Known is { } known && known.Ask.Version == version.Digest
             ? WithNewDisclosures(known, version)
             : null;
 
@@ -112,9 +110,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     /// so holds as long as enough sites inform every estimate.
     /// </summary>
     public Ask? WithOwnEstimates() =>
-        Known is { } known
-            ? WithNewDisclosures(known, TableVersion.Of(offer, source, cancellation), ofOwnEstimates: true)
-            : null;
+        Known is { } known ? WithNewDisclosures(known, TableVersion.Of(offer, source, cancellation), ofOwnEstimates: true) : null;
 
     private Ask? WithNewDisclosures(Decision decision, TableVersion version, bool ofOwnEstimates = false)
     {
@@ -208,8 +204,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
     /// <summary>A project's questions share their purpose, and amend nothing.</summary>
-    private Decision? FindAmended() =>
-        _plan.Project is null ? Gate.Decisions(source.Place, AskKind.Plan).LastOrDefault(IsAmended) : null;
+    private Decision? FindAmended() => _plan.Project is null ? Gate.Decisions(source.Place, AskKind.Plan).LastOrDefault(IsAmended) : null;
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
     private bool IsAmended(Decision request)

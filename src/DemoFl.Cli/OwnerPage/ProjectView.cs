@@ -56,9 +56,7 @@ internal sealed record ProjectView(string Digest, string Name, string State, Pro
             Findings = Panel.Read("Findings that have passed unasked", AboutFindings, () =>
                 project.ReadFindings().Select(EntryOf).Reverse()
             ),
-            Refused = Panel.Read("Refused by your terms and limits", AboutRefusals, () =>
-                project.ReadRefusals().Select(EntryOf).Reverse()
-            ),
+            Refused = Panel.Read("Refused by your terms and limits", AboutRefusals, () => project.ReadRefusals().Select(EntryOf).Reverse()),
         };
     }
 

@@ -63,7 +63,6 @@ internal sealed class RequestNumbers(string state)
 
     private Dictionary<string, int> Read() =>
         File.Exists(_path)
-            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), ConsentJson.Default.DictionaryStringInt32)
-                ?? throw new JsonException()
+            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), ConsentJson.Default.DictionaryStringInt32) ?? throw new JsonException()
             : [];
 }

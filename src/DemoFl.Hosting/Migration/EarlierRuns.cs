@@ -32,7 +32,10 @@ internal static class EarlierRuns
         }
 
         return EndIn(folder, job) is { } trained
-            ? job with { Ended = trained }
+            ? job with
+            {
+                Ended = trained,
+            }
             : throw new InvalidDataException(
                 "The run cannot resume: it began with DemoFl 0.4.0 or earlier, which read durations or held out rows differently. "
                     + "Its models are kept. Start it again with job retry, or in a new folder."

@@ -38,6 +38,7 @@ internal sealed partial record NodeHost(
     public ServerTrust? TlsAuthority { get; init; }
     public bool Insecure { get; init; }
     public string Token { get; init; } = "";
+
     /// <summary>Whether a node that does not stay also waits for its server without a limit.</summary>
     public bool KeepsTrying { get; init; }
     public bool IsRepeatable { get; init; }

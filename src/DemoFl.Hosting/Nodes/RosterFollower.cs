@@ -86,11 +86,7 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             return true;
         }
 
-        var request = new Ask(
-            AskKind.Roster,
-            roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)],
-            roster.ToString()
-        )
+        var request = new Ask(AskKind.Roster, roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)], roster.ToString())
         {
             Author = "the organiser",
             Purpose = "A change of members",

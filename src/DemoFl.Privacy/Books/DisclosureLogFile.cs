@@ -81,7 +81,9 @@ internal sealed record DisclosureLogFile(
         var noised = ReadNumbers(reader);
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
         var spent = sections.HasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
-        var projects = sections.HasProjects ? JsonSerializer.Deserialize(reader.ReadString(), QuestionLogJson.Default.ProjectUseArray)! : [];
+        var projects = sections.HasProjects
+            ? JsonSerializer.Deserialize(reader.ReadString(), QuestionLogJson.Default.ProjectUseArray)!
+            : [];
         var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent) { Projects = projects };
         bool hasTrailer = reader.BaseStream.Position < reader.BaseStream.Length;
         return hasTrailer ? log.ReadTrailer(reader, salt) : LogMigration.WithoutTrailer(log);

@@ -22,11 +22,7 @@ internal static class ContributorCounts
     public static ContributorCount? FromWire(V1.ContributorCount? value) =>
         value is null
             ? null
-            : new()
-            {
-                Shown = Figures(value.Shown, "contributors.shown"),
-                Withheld = Figures(value.Withheld, "contributors.withheld"),
-            };
+            : new() { Shown = Figures(value.Shown, "contributors.shown"), Withheld = Figures(value.Withheld, "contributors.withheld") };
 
     private static ValueList<int> Figures(RepeatedField<uint> figures, string field) =>
         new(Field.List(figures, field, MaxFigures, figure => Field.Int(figure, field, MaxFigures)));

@@ -244,10 +244,10 @@ public sealed class EarlierDecisionTests : FolderTests
 
     private static string TextOf(Ask ask, string state, string more = "") =>
         $$"""
-        {"kind":"{{ask.Kind}}","terms":{{Quoted(ask.Terms)}},"title":"{{ask.Title}}","version":"{{ask.Version}}","sketch":"",
-        "approvedSketch":"","author":"admin","purpose":"","summary":{{Summary}},"details":["A line."],"disclosures":["known"],{{more}}
-        "state":"{{state}}","time":"2026-01-04T23:28:51.9342232+00:00"}
-        """;
+            {"kind":"{{ask.Kind}}","terms":{{Quoted(ask.Terms)}},"title":"{{ask.Title}}","version":"{{ask.Version}}","sketch":"",
+            "approvedSketch":"","author":"admin","purpose":"","summary":{{Summary}},"details":["A line."],"disclosures":["known"],{{more}}
+            "state":"{{state}}","time":"2026-01-04T23:28:51.9342232+00:00"}
+            """;
 
     private string[] StoredFiles() =>
         [.. Directory.GetFiles(Folder.Path, "*", SearchOption.AllDirectories).Where(path => Path.GetExtension(path) != ".lock")];

@@ -104,8 +104,7 @@ public sealed class GoldenEventTests : IDisposable
     }
 
     [Fact]
-    public void PublicJson_EveryEvent_GivesTheEventsText() =>
-        Assert.All(SampleEvents.OfCoordinator, happened =>
+    public void PublicJson_EveryEvent_GivesTheEventsText() => Assert.All(SampleEvents.OfCoordinator, happened =>
         {
             string text = RunLine.Of(happened) is { } line ? EventWords.Of(RunLine.Read(line.Kind, line.ToFields())) : "";
             Assert.Equal(EventWords.Of(happened), text);

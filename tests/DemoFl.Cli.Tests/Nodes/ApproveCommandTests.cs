@@ -69,9 +69,7 @@ public sealed class ApproveCommandTests : FolderTests
         var source = SourceOf("t.csv");
         source.Approvals.Submit(Plan);
         OwnerFiles.Beside(source.Book).Submit(Ask.OfCohort("where: age > 50\n"));
-        ConsentPlace
-            .OfJobs(State, "alice")
-            .Approvals.Submit(Ask.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
+        ConsentPlace.OfJobs(State, "alice").Approvals.Submit(Ask.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
 
         var listed = await ApproveAsync();
         Assert.Equal(["cohort", "job", "plan"], listed.Select(request => request.Text("kind")).Order());

@@ -46,7 +46,10 @@ public sealed class FilterGuardTests : FolderTests
         Task AskAsync() => job.Definition.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
         string refusal = (await Assert.ThrowsAsync<NoAnswerException>(AskAsync)).Message;
         var request = Assert.Single(Source().Approvals.All);
-        Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Ask.Id}`", refusal);
+        Assert.Equal(
+            $"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Ask.Id}`",
+            refusal
+        );
         Assert.Matches("^It keeps (0|1|50|99) of your rows", request.Ask.Details[0]);
 
         Source().Approvals.Decide(request, RequestState.Approved);

@@ -153,8 +153,8 @@ public sealed class WholeRequestTests : FolderTests
         await ShowAsync(1);
         await ApproveAsync(code.Id, "--deny");
 
-        string message = "The code of this request is denied, so nothing was approved. "
-            + $"To lift that denial, revoke it first. Its ID is {code.Id}.";
+        string message =
+            "The code of this request is denied, so nothing was approved. " + $"To lift that denial, revoke it first. Its ID is {code.Id}.";
         await ApproveCommand.Create().RefusesAsync(["1", "--state", Folder.Path], ExitCode.Usage, message);
 
         Assert.Matches("code is denied", await ApproveAsync(code.Id, "--show"));

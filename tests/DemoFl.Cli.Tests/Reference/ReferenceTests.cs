@@ -1,6 +1,5 @@
 using DemoFl.Sites;
 
-
 namespace DemoFl.Cli.Tests.Reference;
 
 /// <summary>The generated reference pages match the code.</summary>

@@ -116,7 +116,12 @@ public sealed class StoredDurationTests : FolderTests
     {
         Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]);
         var settings = new Dictionary<string, string> { ["rounds"] = rounds };
-        new RunReport { Job = settings, Succeeded = succeeded, Reason = StoredEnd.Reason }.Write(Folder["run", RunReport.FileName]);
+        new RunReport
+        {
+            Job = settings,
+            Succeeded = succeeded,
+            Reason = StoredEnd.Reason,
+        }.Write(Folder["run", RunReport.FileName]);
     }
 
     /// <summary>Resumes a run whose checkpoint has this task; the job's own for null.</summary>

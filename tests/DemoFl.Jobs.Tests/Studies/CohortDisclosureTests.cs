@@ -106,10 +106,7 @@ public sealed class CohortDisclosureTests : InMemoryFolderTests
             approvals.OfKind(AskKind.Cohort).Single(cohort => cohort.State == RequestState.Pending).Ask.Terms,
             StringComparison.Ordinal
         );
-        approvals.Decide(
-            approvals.OfKind(AskKind.Cohort).Single(cohort => cohort.State == RequestState.Approved),
-            RequestState.Pending
-        );
+        approvals.Decide(approvals.OfKind(AskKind.Cohort).Single(cohort => cohort.State == RequestState.Approved), RequestState.Pending);
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
     }
 

@@ -26,14 +26,7 @@ public sealed class ChainTests : IDisposable
             bare.ImportSubjectPublicKeyInfo(key.PublicKey.Span, out _);
             using var node = _chain.NodeOf($"n-{i}", bare);
             byte[] certificate = [.. node.RawData, .. _chain.Middle.RawData];
-            federation.Join($"n-{i}", StubTrainer.Steady(), o =>
-                o with
-                {
-                    Key = key,
-                    Trust = trust,
-                    Certificate = certificate,
-                }
-            );
+            federation.Join($"n-{i}", StubTrainer.Steady(), o => o with { Key = key, Trust = trust, Certificate = certificate });
         }
 
         await federation.CompleteAsync();

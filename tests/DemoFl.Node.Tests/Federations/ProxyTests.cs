@@ -25,12 +25,7 @@ public sealed class ProxyTests : IDisposable
         string address = login is null ? proxy.Place : proxy.Place.Replace("//", "//ada:s%40cret@", StringComparison.Ordinal);
         for (int i = 0; i < 3; i++)
         {
-            federation.Join(
-                $"n-{i}",
-                StubTrainer.Steady(),
-                o => o with { Server = server },
-                proxy: ServerProxy.Parse(address)
-            );
+            federation.Join($"n-{i}", StubTrainer.Steady(), o => o with { Server = server }, proxy: ServerProxy.Parse(address));
         }
 
         await federation.CompleteAsync();

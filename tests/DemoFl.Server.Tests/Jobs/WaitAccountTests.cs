@@ -42,7 +42,11 @@ public sealed class WaitAccountTests : FolderTests
     {
         await using var service = await StartAsync(kMin: 2);
         service.Sites = ["north", "south"];
-        var join = new JoinRequest { ProtocolVersion = 1, Credentials = new() { Name = "south" } };
+        var join = new JoinRequest
+        {
+            ProtocolVersion = 1,
+            Credentials = new() { Name = "south" },
+        };
         Assert.Throws<RpcException>(() => service.Current.Presence.Versions.Require(join));
         await service.SubmitAsync();
         await service.JoinAsync("north");

@@ -18,7 +18,7 @@ public sealed class ReplicatedTests
             Assert.Equal(InRing(Signed(a) - Signed(b)), Signed(a - b));
             Assert.Equal(InRing(Signed(a) * Signed(b)), Signed(a * b));
             Assert.Equal(InRing(Signed(a) << 17), Signed(a << 17));
-            }
+        }
 
         Assert.Equal([-5, long.MinValue, 7], new Int192[] { -5, long.MinValue, 7 }.Select(x => (long)Signed(x)));
     }

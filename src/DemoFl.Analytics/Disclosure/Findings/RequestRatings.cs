@@ -33,12 +33,7 @@ internal static class RequestRatings
     }
 
     /// <summary>Rates a cohort by the first question that uses it. Each later one still meets the rules of level strict.</summary>
-    public static Ask WithRating(
-        Ask cohort,
-        OwnerTableSource source,
-        StudyQuestion question,
-        CancellationToken cancellation
-    )
+    public static Ask WithRating(Ask cohort, OwnerTableSource source, StudyQuestion question, CancellationToken cancellation)
     {
         var summary = new RequestSummary(
             FindingWords.None,

@@ -28,7 +28,10 @@ internal static class FirstScreen
             fitted = fitted.With(shorter);
         }
 
-        return fitted with { Details = [new RequestSection(Continued, text.LinesBeyond(fitted.Summary)), .. text.Details] };
+        return fitted with
+        {
+            Details = [new RequestSection(Continued, text.LinesBeyond(fitted.Summary)), .. text.Details],
+        };
     }
 
     /// <summary>The analyst's words give way first, so that they cannot push a remark out of sight.</summary>

@@ -23,7 +23,21 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
     private const string ExactTotals = "The analyst, the server's users and the other sites get exact totals.";
 
     private static readonly string[] Labels =
-        ["Risk", "Narrowed", "From", "Purpose", "Includes", "Changed", "Data", "Answers", "Finding", "Advice", "Also", "Rest", "More"];
+    [
+        "Risk",
+        "Narrowed",
+        "From",
+        "Purpose",
+        "Includes",
+        "Changed",
+        "Data",
+        "Answers",
+        "Finding",
+        "Advice",
+        "Also",
+        "Rest",
+        "More",
+    ];
 
     private static readonly RequestSummary Unrated = new(
         new RequestFinding(Risk.Unrated, "This request was stored without a rating.", "Read all details before you decide."),
@@ -136,13 +150,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
             next += 1 + indented.Length;
         }
 
-        string[] origin =
-        [
-            request.Title,
-            Labelled("author", request.Author),
-            Labelled("purpose", request.Purpose),
-            $"asked: {time:u}",
-        ];
+        string[] origin = [request.Title, Labelled("author", request.Author), Labelled("purpose", request.Purpose), $"asked: {time:u}"];
         return [new("About this request", [.. loose]), .. sections, new("The request", origin)];
     }
 }

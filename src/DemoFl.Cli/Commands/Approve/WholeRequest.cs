@@ -44,7 +44,10 @@ internal static class WholeRequest
             details.AddRange(text.Details.Select(part => part with { Heading = $"{name}: {Uncapitalised(part.Heading)}" }));
         }
 
-        return whole with { Details = [.. details.Where(part => part.Lines is not [])] };
+        return whole with
+        {
+            Details = [.. details.Where(part => part.Lines is not [])],
+        };
     }
 
     /// <summary>A section's name as a heading, without an analyst's words.</summary>

@@ -64,8 +64,7 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     public void EmptyWorkspace() => EmptyWorkspaceAfter(() => { });
 
     /// <summary>Null if the project stores nothing at the sites.</summary>
-    public OwnedWorkspace? ReadWorkspace() =>
-        Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Id) : null;
+    public OwnedWorkspace? ReadWorkspace() => Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Id) : null;
 
     /// <summary>Ends the project, and with it its running jobs.</summary>
     public void End()

@@ -121,11 +121,7 @@ internal sealed class MetricContributors
         // Parties that report a named metric in training may lack it in an evaluation, which therefore counts them anew.
         bool isEvaluation = details.Purpose == RoundPurpose.Evaluation;
         var shown = state.ShownFigures.Where(figure => !isEvaluation || figure < TrainingLanes.FirstMetricFigure);
-        var count = new ContributorCount
-        {
-            Shown = new(shown),
-            Withheld = isMeasured ? new(all) : default,
-        };
+        var count = new ContributorCount { Shown = new(shown), Withheld = isMeasured ? new(all) : default };
         return new NextStep.Ask(
             question with
             {

@@ -189,8 +189,7 @@ internal sealed class ProjectModel(Step proposal)
     }
 
     /// <summary>Whether a denied question was since asked of another table, so that the owner could approve it after all.</summary>
-    private bool IsAskedAnew(Attempt denied) =>
-        _attempts.Any(other => other.Wording == denied.Wording && other.Table != denied.Table);
+    private bool IsAskedAnew(Attempt denied) => _attempts.Any(other => other.Wording == denied.Wording && other.Table != denied.Table);
 
     private string? ObjectionTo(Attempt attempt)
     {

@@ -209,7 +209,11 @@ internal sealed class RequestHistory : IDisposable
     private void Ask(DrawnJob job)
     {
         _steps.Add($"ask {job.Number}");
-        var gate = new Gate { Job = new AskingJob(job.Run, job.Number) { WaitsInRounds = job.Waits }, Requests = _node };
+        var gate = new Gate
+        {
+            Job = new AskingJob(job.Run, job.Number) { WaitsInRounds = job.Waits },
+            Requests = _node,
+        };
         var atJoin = job.AtJoin(_table, _findings, _invented.Contains(job) ? 1 : 0);
         var verdict = Join(job, gate, atJoin);
         if (verdict.Blocking is null)
