@@ -179,8 +179,11 @@ internal sealed record Gate
         return true;
 
         // Another announcement under a job's number ends the request or the approval of the earlier one, but not its denial.
-        bool IsReplaced(Decision other) =>
-            other is { IsOver: false, IsRefusal: false } && other.Ask.Job?.Job == ask.Job!.Job && other.Ask.Id != ask.Id;
+        bool IsReplaced(Decision other)
+        {
+            bool hasSameNumber = other.Ask.Job?.Job == ask.Job!.Job;
+            return other is { IsOver: false, IsRefusal: false } && hasSameNumber && other.Ask.Id != ask.Id;
+        }
     }
 
     private bool Stands(Decision? known, Ask ask) =>

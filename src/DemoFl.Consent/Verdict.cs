@@ -38,6 +38,7 @@ internal sealed record Verdict(Objection[] Objections, Request? Request = null)
     private static bool HasChanged(Objection seen)
     {
         var now = new DecisionStore(seen.Section.Place).Find(seen.Decision.Ask.Id);
-        return now?.State != seen.Decision.State || now.Note != seen.Decision.Note || seen.Section.IsOutdated?.Invoke() == true;
+        bool isDecidedAnew = now?.State != seen.Decision.State || now.Note != seen.Decision.Note;
+        return isDecidedAnew || seen.Section.IsOutdated?.Invoke() == true;
     }
 }

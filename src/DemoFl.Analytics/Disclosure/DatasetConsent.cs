@@ -95,7 +95,11 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     public bool IsApproved(string id) => Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
 
     /// <summary>Whether an ID is that of a project which this job is not in, and so says nothing about this job.</summary>
-    public bool IsOfOtherProject(string id) => id is not "" && id != source.Project?.Id && OwnedProject.Find(source.Place, id) is not null;
+    public bool IsOfOtherProject(string id)
+    {
+        bool isOfOtherAsk = id is not "" && id != source.Project?.Id;
+        return isOfOtherAsk && OwnedProject.Find(source.Place, id) is not null;
+    }
 
     /// <summary>The plan as the owner has approved it, with the version of the table; null without an approval.</summary>
     public Ask? ApprovedOf(Ask plan)

@@ -99,8 +99,11 @@ internal sealed class Desk(string state)
     private static bool IsOwners(Decision decision) =>
         decision is not ({ State: RequestState.Lapsed } or { State: RequestState.Approved, PassedAt: not null });
 
-    private static Request RequestOf(ListedSection[] listed) =>
-        new([.. listed.Select(section => section.Find()).OfType<FiledSection>().Where(section => IsOwners(section.Decision))]);
+    private static Request RequestOf(ListedSection[] listed)
+    {
+        var filed = listed.Select(section => section.Find()).OfType<FiledSection>();
+        return new Request([.. filed.Where(section => IsOwners(section.Decision))]);
+    }
 
     private static Request? Reread(Request request)
     {

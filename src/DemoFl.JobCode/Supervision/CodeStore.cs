@@ -46,7 +46,8 @@ internal sealed record CodeStore(string State, string Data)
     {
         PrivateFolder.Create(Folder);
         Directory.CreateDirectory(Versions);
-        var requested = Decisions.Select(decision => HashOf(decision.Ask)).Append(code.Hash).Select(hash => Path.Combine(Versions, hash));
+        var hashes = Decisions.Select(decision => HashOf(decision.Ask)).Append(code.Hash);
+        var requested = hashes.Select(hash => Path.Combine(Versions, hash));
         foreach (string lapsed in Directory.GetFiles(Versions).Except(requested).Where(file => !Path.HasExtension(file)))
         {
             File.Delete(lapsed);

@@ -29,7 +29,9 @@ internal sealed class FunctionsConsent(SiteSettings host, JobConsent consent, Fu
     public string[] Disclosures => consent.GrantOf(job.Offer)?.Ask.Disclosures ?? [];
 
     /// <summary>Null if the job calls the party's own functions.</summary>
-    private JobCodeAsk? Code => job.Code is { } code ? new(Store, code, CodeRequest.Of(code, job.Offer.Brief, job.Settings)) : null;
+    private JobCodeAsk? Code => job.Code is { } code ? new(Store, code, CodeRequest.Of(code, Brief, job.Settings)) : null;
+
+    private V1.JobBrief Brief => job.Offer.Brief;
 
     private CodeStore Store => new(host.Owner.State, job.DataPath!);
 

@@ -214,7 +214,8 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <summary>Ends the requests of the jobs that have ended, given by run and number, and tells the owner. Thread-safe.</summary>
     public void Forget(Func<string, uint, bool> hasEnded)
     {
-        foreach (var ofJob in _requests.Close(hasEnded).Where(ended => ended.Job > 0).GroupBy(ended => ended.Job, ended => ended.Section))
+        var withdrawn = _requests.Close(hasEnded).Where(ended => ended.Job > 0);
+        foreach (var ofJob in withdrawn.GroupBy(ended => ended.Job, ended => ended.Section))
         {
             foreach (var (place, decision) in ofJob)
             {

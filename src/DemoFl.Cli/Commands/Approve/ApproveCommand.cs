@@ -185,7 +185,8 @@ internal sealed class ApproveCommand
         found = Meant(found, id, DecisionOf(parsed));
 
         // The same terms have the same ID for every dataset, but reveal something else about each.
-        if (found.Where(shown => shown.Ask.Job is null).Select(shown => shown.Place.Name).Distinct().ToArray() is [var one, var other, ..])
+        var datasets = found.Where(shown => shown.Ask.Job is null).Select(shown => shown.Place.Name);
+        if (datasets.Distinct().ToArray() is [var one, var other, ..])
         {
             throw new CliException($"The request {id} is for both {one} and {other}. Choose a dataset with --table.");
         }

@@ -12,14 +12,20 @@ namespace DemoFl.Cli.Commands.Projects;
 internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project)
 {
     /// <summary>The projects among some requests, each once, even if several jobs wait for it.</summary>
-    public static StewardedProject[] In(IEnumerable<ShownRequest> requests) =>
-        [
-            .. from shown in requests.DistinctBy(shown => shown.Request.Sections[0].Digest)
-            let first = shown.Request.Sections[0]
-            let project = OwnedProject.Of(first.Place, first.Decision)
-            where project is not null
-            select new StewardedProject(shown, project),
-        ];
+    public static StewardedProject[] In(IEnumerable<ShownRequest> requests)
+    {
+        List<StewardedProject> projects = [];
+        foreach (var shown in requests.DistinctBy(shown => shown.Request.Sections[0].Digest))
+        {
+            var (place, decision) = shown.Request.Sections[0];
+            if (OwnedProject.Of(place, decision) is { } project)
+            {
+                projects.Add(new StewardedProject(shown, project));
+            }
+        }
+
+        return [.. projects];
+    }
 
     /// <summary>Its state for the owner: pending, withdrawn, approved, denied, ended or expired.</summary>
     public string StateAt(DateTimeOffset now)

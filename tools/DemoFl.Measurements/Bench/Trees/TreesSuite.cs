@@ -100,7 +100,8 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
     /// <summary>The area under the ROC curve of a binary model on a table.</summary>
     public static double AreaOf(BoostedTrees model, PartyTable table)
     {
-        var byScore = table.Targets.Index().GroupBy(row => model.Predict(table.Values[row.Index])[1], row => row.Item);
+        float ScoreOf(int row) => model.Predict(table.Values[row])[1];
+        var byScore = table.Targets.Index().GroupBy(row => ScoreOf(row.Index), row => row.Item);
         double below = 0;
         double rankSum = 0;
         foreach (var tied in byScore.OrderBy(tied => tied.Key))
