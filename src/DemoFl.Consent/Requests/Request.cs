@@ -53,7 +53,7 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
 internal sealed record Request
 {
     /// <summary>The kinds in the order in which they speak for a request. All others follow, and the optional ones come last.</summary>
-    private static readonly string[] Leading = [AskKind.Project, AskKind.Job, AskKind.Plan, AskKind.Code];
+    private static readonly string[] Leading = [AskKind.Project, AskKind.Job, AskKind.Plan, AskKind.Code, AskKind.Sites];
 
     /// <summary>A request has the first of these that one of its sections has.</summary>
     private static readonly RequestState[] States =
