@@ -56,7 +56,7 @@ public sealed class RefusalTests
 
         var failure = await Assert.ThrowsAsync<ArgumentException>(() => member.Completion);
         Assert.Contains("is plaintext beyond this machine", failure.Message, StringComparison.Ordinal);
-        Assert.Contains("Name 'Loud'", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("--name 'Loud'", failure.Message, StringComparison.Ordinal);
     }
 
     private static async Task<string> RefusalAsync(CoordinatorRules rules, Func<NodeOptions, NodeOptions> with)

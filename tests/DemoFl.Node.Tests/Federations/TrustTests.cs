@@ -148,7 +148,7 @@ public sealed class TrustTests : IDisposable
         var second = federation.Join("n-1", StubTrainer.Steady(), o => o with { Token = token });
 
         var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => second.Completion.WaitAsync(Timeouts.Hang));
-        Assert.Contains("by Token", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("by --token", refusal.Message, StringComparison.Ordinal);
         Assert.False(first.Completion.IsCompleted);
         Assert.DoesNotContain(federation.Log.All, l => l.Text.Contains(token, StringComparison.Ordinal));
     }
@@ -181,7 +181,7 @@ public sealed class TrustTests : IDisposable
 
         var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion.WaitAsync(Timeouts.Hang));
 
-        Assert.Contains("'n-1' is a name, and this node has no roster; give a RosterTrust", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("'n-1' is a name, and this node has no roster; give --roster", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose()

@@ -163,13 +163,14 @@ public sealed class SiteFunctionsTests : CodeFolderTests
 
         var job = await federation.OpenAsync($"code={Folder["code"]}");
         var call = job.CallAsync(Summed("total"), default);
-        await federation.PendingAsync(6);
+        await federation.PendingAsync(3);
         Assert.Equal(3, InterpreterStarts);
-        await federation.ApproveAsync(6);
+        await federation.ApproveAsync();
         Assert.Equal(TotalAge, NumberIn((await call).Value));
 
         await UntilDaemonsAsync(3);
-        federation.Requests.First(request => request.Ask.Kind == AskKind.Code).Revoke();
+        var code = federation.Requests[0].Request.Sections.Single(section => section.Ask.Kind == AskKind.Code);
+        Assert.True(code.Decide(RequestState.Pending));
         await UntilDaemonsAsync(2);
         await job.CloseAsync();
         await UntilDaemonsAsync(0);
