@@ -13,7 +13,8 @@ namespace DemoFl.Node;
 /// One node of a federation: joins, stays, and joins again when the connection breaks, until the run ends. Several may share a process and a
 /// <see cref="ServerConnection"/>.
 /// </summary>
-internal sealed class Node(NodeOptions options, ServerConnection connection, INodeObserver observer, ILogger<Node> logger, TimeProvider? clock = null)
+internal sealed class Node(
+    NodeOptions options, ServerConnection connection, INodeObserver observer, ILogger<Node> logger, TimeProvider? clock = null)
 {
     /// <summary>For a server that answers the nodes of this process, and takes none of them.</summary>
     private static readonly TimeSpan BusyPatience = TimeSpan.FromMinutes(5);

@@ -29,10 +29,34 @@ public sealed class ArchitectureTests
         { "DemoFl.Privacy", ["DemoFl.Storage"] },
         { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Privacy"] },
         { "DemoFl.Consent", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Privacy"] },
-        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Storage", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
-        { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
-        { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent"] },
-        { "DemoFl.Ledger", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Consent"] },
+        {
+            "DemoFl.Analytics",
+            [
+                "DemoFl.Rounds", "DemoFl.Storage", "DemoFl.Protocol", "DemoFl.Sharing",
+                "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent",
+            ]
+        },
+        {
+            "DemoFl.Learning",
+            [
+                "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing",
+                "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent",
+            ]
+        },
+        {
+            "DemoFl.Trees",
+            [
+                "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing",
+                "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Consent",
+            ]
+        },
+        {
+            "DemoFl.Ledger",
+            [
+                "DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage",
+                "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Consent",
+            ]
+        },
         { "DemoFl.Market", ["DemoFl.Storage", "DemoFl.Tables"] },
         { "DemoFl.Marketplace", [.. Hosted, "DemoFl.Market"] },
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
@@ -40,9 +64,27 @@ public sealed class ArchitectureTests
         { "DemoFl.Mesh", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator"] },
         { "DemoFl.Server", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Consent"] },
         { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire", "DemoFl.Consent"] },
-        { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Consent"] },
-        { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Consent"] },
-        { "DemoFl.JobCode", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs", "DemoFl.Consent"] },
+        {
+            "DemoFl.Institution",
+            [
+                .. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator",
+                "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Consent",
+            ]
+        },
+        {
+            "DemoFl.Jobs",
+            [
+                .. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger",
+                "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Consent",
+            ]
+        },
+        {
+            "DemoFl.JobCode",
+            [
+                .. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Wire",
+                "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs", "DemoFl.Consent",
+            ]
+        },
         { "DemoFl.Sites", [.. Hosted.Except(["DemoFl.Mesh", "DemoFl.Server", "DemoFl.Institution"]), "DemoFl.JobCode"] },
         { "DemoFl.Hosting", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites"] },
         { "DemoFl.Sdk", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites", "DemoFl.Hosting"] },

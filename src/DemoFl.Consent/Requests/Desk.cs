@@ -64,7 +64,7 @@ internal sealed class Desk(string state)
     /// <param name="decision">Her decision. <see cref="RequestState.Pending"/> revokes one.</param>
     /// <param name="note">The <see cref="DenialNote"/> of a denial, or empty.</param>
     /// <param name="log">Records the decision on one section in the node log, in one step with the change that it is given.</param>
-    /// <returns>The decided request; null, and nothing is decided, if it has since changed or gone, or a denial stands in the way.</returns>
+    /// <returns>The decided request; null, and nothing is decided, if it has since changed or gone, or a denial prevents it.</returns>
     public Request? Decide(Request request, RequestState decision, string note, Func<FiledSection, Func<bool>, bool> log)
     {
         using var listing = _index.TryLock();

@@ -157,7 +157,8 @@ internal sealed class ServerSession : IDisposable
 
             var headers = new Metadata { { TokenHeader, accepted.Session.ToStringUtf8() } };
             var call = new CallOptions(headers, cancellationToken: cancellation);
-            var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope.CalculateSize()), either.Token);
+            var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(
+                bound, call, keepAlives, envelope => options.Record?.Count(envelope.CalculateSize()), either.Token);
             var pulse = options.Leads ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
             return new ServerSession(

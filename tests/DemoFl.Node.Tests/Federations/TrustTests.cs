@@ -112,7 +112,8 @@ public sealed class TrustTests : IDisposable
         var now = DateTimeOffset.UtcNow;
         using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(30), now);
         var trust = new ListeningTrust(new FederationTrust([authority]));
-        await using var federation = await Federation.StartAsync(Rules.Of(3, 30), with: s => s with { Trust = new FederationTrust([authority]) });
+        await using var federation = await Federation.StartAsync(
+            Rules.Of(3, 30), with: s => s with { Trust = new FederationTrust([authority]) });
         byte[][] certificates = [.. Enumerable.Range(0, 3).Select(Issue)];
         var members = certificates.Select((first, i) => federation.Join($"n-{i}", StubTrainer.Steady(), o => o with
         {
