@@ -1,4 +1,4 @@
-"""A server and a node for each site, as separate processes on this machine. Each owner approves the study's two requests."""
+"""A server and a node for each site, as separate processes on this machine. Each owner approves the study's request."""
 import contextlib
 import json
 import os
