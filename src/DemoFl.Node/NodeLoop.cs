@@ -370,9 +370,6 @@ internal sealed class NodeLoop : IDisposable
             case NodeEffect.RecordSites m:
                 _options.Sites!.Add(m.Set);
                 break;
-            case NodeEffect.Warn m:
-                _logger.Report(m.Diagnostic.Within(_options.Name));
-                break;
             case NodeEffect.HoldMask m:
                 _rounds.Hold(m);
                 break;

@@ -131,7 +131,6 @@ public sealed class PermitArchitectureTests
             "model_received",
             "availability",
             "ready",
-            "sites_changed",
             "held_out_seen",
             "roster_standing",
         ];

@@ -19,7 +19,6 @@ public class ServiceTests
         [
             "close pairs of sets judged",
             "requests for changed sites",
-            "warnings of changed sites",
             "jobs that yielded to another",
             "answers to queries",
             "crashes of a single server",

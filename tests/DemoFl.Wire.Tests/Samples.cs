@@ -106,7 +106,6 @@ internal static class Samples
         new NodeMessage.Availability("its trainer cannot be reached"),
         new NodeMessage.Availability(null),
         new NodeMessage.Ready(new Round(42)),
-        new NodeMessage.SitesChanged(),
         new NodeMessage.HeldOutSeen(),
         new NodeMessage.HolderSilent(new Round(42), new Slot(2)),
     ];

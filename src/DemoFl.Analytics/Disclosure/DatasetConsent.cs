@@ -36,6 +36,15 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         Require(new Worded(SectionOf(question, rule), pending, $"{rule}. Its owner has denied the question"));
     }
 
+    /// <summary>Requires approval of a finding about training. A job in a queue waits for the owner, and any other fails.</summary>
+    /// <inheritdoc cref="RequireQuestion" path="/param"/>
+    public void Await(Ask question, string rule)
+    {
+        var section = SectionOf(question, rule) with { IsAwaited = Gate.Job is { Number: > 0 } };
+        string pending = $"{rule}. Or ask again once its owner has approved that, with `demofl approve {question.Id}`";
+        Require(new Worded(section, pending, $"{rule}. Its owner has denied that"));
+    }
+
     /// <summary>Requires a further approval of a job, for a reason that only the owner may know.</summary>
     /// <param name="ask">The ask.</param>
     /// <param name="isOutdated">See <see cref="Section.IsOutdated"/>.</param>

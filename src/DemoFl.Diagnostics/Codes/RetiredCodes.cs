@@ -54,6 +54,7 @@ internal static class RetiredCodes
         "start-columns-unnamed",
         "strategy-moves-buffers",
         "strategy-state-lost",
+        "summed-with-other-sites",
         "synthetic-data-by-default",
         "table-lacks-classes",
         "target-rounded",

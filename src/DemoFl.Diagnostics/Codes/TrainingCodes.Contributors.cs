@@ -66,13 +66,6 @@ internal static partial class TrainingCodes
         "Pass on only one of the results, and keep the same `sites` in later jobs or set an `epsilon`."
     );
 
-    public static readonly DiagnosticCode SummedWithOtherSites = new(
-        "summed-with-other-sites",
-        Owner,
-        "A job's sites differ by fewer than `k-min` from those of an earlier job on this data, which can reveal those sites' parts.",
-        "Set `fixed-parties: true` in the policy to be asked before the node joins such a job."
-    );
-
     public static readonly DiagnosticCode ExposedByJobs = new(
         "exposed-by-jobs",
         Owner,

@@ -26,9 +26,6 @@ internal sealed class SiteRecord : ISiteRecord
     private readonly JobTerms _job;
     private readonly CodeSites? _code;
 
-    /// <summary>The set that the job's own approval has been found to cover, or null.</summary>
-    private ValueList<NodeId>? _told;
-
     private SiteRecord(OwnerTableSource source, JobTerms job, CodeSites? code)
     {
         _code = code;
@@ -41,7 +38,7 @@ internal sealed class SiteRecord : ISiteRecord
 
     public IReadOnlyList<StoredDigest> Digests { get; private init; } = [];
 
-    public bool AsksOwner { get; private init; }
+    public bool DemandsFixedParties { get; private init; }
 
     public bool IsStrict { get; private init; }
 
@@ -56,15 +53,15 @@ internal sealed class SiteRecord : ISiteRecord
     /// <param name="source">The place of the record and of its requests.</param>
     /// <param name="job">The job.</param>
     /// <param name="earlier">The digests that the node has stored.</param>
-    /// <param name="asksOwner">Whether the policy has <c>fixed-parties</c>.</param>
+    /// <param name="demandsFixed">Whether the policy has <c>fixed-parties</c>.</param>
     /// <param name="code">Null unless the job's code is handed a table.</param>
     /// <exception cref="InvalidDataException">A file is damaged, or has lost entries.</exception>
-    public static SiteRecord Read(OwnerTableSource source, JobTerms job, PartySetStore earlier, bool asksOwner, CodeSites? code = null)
+    public static SiteRecord Read(OwnerTableSource source, JobTerms job, PartySetStore earlier, bool demandsFixed, CodeSites? code = null)
     {
         var record = new SiteRecord(source, job, code)
         {
             Digests = earlier.All(),
-            AsksOwner = asksOwner,
+            DemandsFixedParties = demandsFixed,
             IsStrict = code is { IsStrict: true },
         };
         try
@@ -82,18 +79,12 @@ internal sealed class SiteRecord : ISiteRecord
     public static RecordException Unusable(string book, Exception cause) =>
         new($"The record of sites beside {book} cannot be used: {cause.Message.TrimEnd('.')}. Fix that, and the node joins again.", cause);
 
-    public bool IsApproved(ValueList<NodeId> sites) => sites == _told || Guarded(() => _requests.AreApproved(IdsOf(sites)));
-
     public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
     {
         try
         {
-            if (exposed.Count > 0 && sites.Count >= _code?.Named && Guarded(() => IdsOf(exposed).All(IsTold)))
-            {
-                _told = sites;
-            }
-
-            if (!IsApproved(sites))
+            bool isTold = exposed.Count > 0 && sites.Count >= _code?.Named && Guarded(() => IdsOf(exposed).All(IsTold));
+            if (!isTold && !Guarded(() => _requests.AreApproved(IdsOf(sites))))
             {
                 Guarded(() => Require(IdsOf(sites), ExposedIds(exposed)));
             }
@@ -106,8 +97,6 @@ internal sealed class SiteRecord : ISiteRecord
         }
     }
 
-    public string NamesOf(ValueList<NodeId> exposed) => _requests.NamesOf(ExposedIds(exposed));
-
     /// <summary>Appends a job's set durably.</summary>
     public void Add(SiteSet set)
     {
@@ -115,7 +104,6 @@ internal sealed class SiteRecord : ISiteRecord
         {
             Kind = set.Kind == SiteSetKind.Fixed ? FitKind.Fixed : FitKind.Invited,
             KMin = set.KMin,
-            IsReported = set.IsReported,
         };
         Guarded(() => entry.AppendTo(_source.Book));
     }
@@ -128,7 +116,7 @@ internal sealed class SiteRecord : ISiteRecord
             { Kind: FitKind.Fixed } => SiteSetKind.Fixed,
             _ => SiteSetKind.Invited,
         };
-        return new SiteSet(RunOf(fit.Run), fit.Sites.Select(SiteOf), kind, fit.KMin) { IsReported = fit.IsReported };
+        return new SiteSet(RunOf(fit.Run), fit.Sites.Select(SiteOf), kind, fit.KMin);
     }
 
     private static SiteSet SetOf(LoggedQuestion question)
@@ -157,7 +145,7 @@ internal sealed class SiteRecord : ISiteRecord
         }
         else
         {
-            _requests.Require(parties, exposed, _job.Table?.ColumnNames ?? [], trains: true);
+            _requests.Require(parties, exposed, _job.Table?.ColumnNames ?? [], trains: true, waits: true);
         }
     }
 

@@ -74,9 +74,9 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
                 return node;
             }
 
-            bool asksOwner = node.Owner is { Policy.FixedParties: true };
+            bool demandsFixed = node.Owner is { Policy.FixedParties: true };
             var code = _jobs[offer.Run].Data.CodeSites;
-            return node with { Sites = SiteRecord.Read(place, offer.Terms, node.PartySets, asksOwner, code) };
+            return node with { Sites = SiteRecord.Read(place, offer.Terms, node.PartySets, demandsFixed, code) };
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {

@@ -31,7 +31,7 @@ internal sealed record LoggedFit(string Run, string[] Sites, bool IsEvaluation)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int KMin { get; init; }
 
-    /// <summary>Whether the node has warned of a job's set.</summary>
+    /// <summary>Whether the node only warned its owner of a job's set. It is read from stored entries, and no longer written.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsReported { get; init; }
 

@@ -255,9 +255,6 @@ internal sealed class CoordinatorMachine
             case NodeMessage.HolderSilent m when _round.Complain(node, m) is { } accused:
                 _heartbeats.Probe(accused, now, effects);
                 break;
-            case NodeMessage.SitesChanged when _members.Find(node)!.HasData:
-                _parties.OnSitesChanged(effects);
-                break;
             case NodeMessage.HeldOutSeen when _members.Find(node)!.HasData:
                 if (_parties.OnHeldOutSeen(effects))
                 {

@@ -100,9 +100,6 @@ internal sealed record CoordinatorRules(
     /// <summary>The ids of <see cref="Sites"/>, as far as the host knows them. An absent one still belongs to the job's set.</summary>
     public ValueList<NodeId> InvitedSites { get; init; }
 
-    /// <summary>Gives a service's warning of the open round's sites, or null. It replaces a node's, which cannot name them.</summary>
-    internal Func<Diagnostics.Diagnostic?>? DescribeChangedSites { get; init; }
-
     /// <summary>The names of the nodes that the job expects. Each round that opens without one of them reports it as dropped.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 

@@ -56,9 +56,6 @@ internal abstract record NodeMessage
     /// <summary>The reply to a roll call: the party has its answer, and holds it back until the run's parties are fixed.</summary>
     public sealed record Ready(Round Round) : NodeMessage;
 
-    /// <summary>For the analyst: the job's sites are within k_min of those of another job on the party's data. It names none.</summary>
-    internal sealed record SitesChanged : NodeMessage;
-
     /// <summary>For the analyst: the model may have been trained on rows that the party holds out. It says nothing about them.</summary>
     internal sealed record HeldOutSeen : NodeMessage;
 

@@ -40,7 +40,7 @@ internal sealed class FixedParties
             return new Decline(DeclineCause.Refused, OtherParties);
         }
 
-        if (!round.HasFixedParties && _settings is { HasFixedParties: true } or { Sites.AsksOwner: true })
+        if (!round.HasFixedParties && _settings is { HasFixedParties: true } or { Sites.DemandsFixedParties: true })
         {
             return new Decline(DeclineCause.Refused, Unstated);
         }

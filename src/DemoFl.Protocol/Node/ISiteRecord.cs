@@ -16,19 +16,13 @@ internal interface ISiteRecord
     bool SamplesParties { get; }
 
     /// <summary>Whether the owner's policy has <c>fixed-parties</c>.</summary>
-    bool AsksOwner { get; }
+    bool DemandsFixedParties { get; }
 
-    /// <summary>Whether a changed set needs the owner's approval even without that key, as for code on a table at level strict.</summary>
+    /// <summary>Whether a site counts only once it has been in a round, as for code on a table at level strict.</summary>
     bool IsStrict { get; }
-
-    /// <summary>Whether the owner has approved jobs with these sites.</summary>
-    bool IsApproved(ValueList<NodeId> sites);
 
     /// <summary>Leaves a request for the owner, and returns the refusal; null if these sites are approved.</summary>
     /// <param name="sites">The job's sites.</param>
     /// <param name="exposed">The sites by which they differ from earlier sets; empty if only a digest differs.</param>
     string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed);
-
-    /// <summary>Names the exposed sites for the owner.</summary>
-    string NamesOf(ValueList<NodeId> exposed);
 }

@@ -1,5 +1,3 @@
-using DemoFl.Diagnostics;
-
 namespace DemoFl.Protocol;
 
 /// <summary>
@@ -12,7 +10,6 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     private readonly List<SiteSet> _sets = [.. RecordedSets.In(record)];
     private readonly Hash256[] _digests = RecordedSets.DigestsIn(record);
     private ValueList<NodeId> _invited;
-    private bool _hasToldAnalyst;
 
     /// <summary>The run's recorded fixed parties, or null.</summary>
     public SiteSet? Fixed => _sets.Find(set => set.Run == run && set.Kind == SiteSetKind.Fixed);
@@ -24,11 +21,6 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     /// <summary>The refusal of a round whose sites need the owner's approval, or null.</summary>
     public Decline? Refusal(RoundOrder round, bool isFixed)
     {
-        if (!record.AsksOwner && !record.IsStrict)
-        {
-            return null;
-        }
-
         // A sample stands for the job's sites if the server has not named them.
         var set = SetOf(round, isFixed) ?? new SiteSet(run, round.Participants, SiteSetKind.Invited, record.KMin);
         if (ChangeIn(set) is { } exposed && record.Ask(set.Sites, exposed) is { } reason)
@@ -39,7 +31,7 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
         return null;
     }
 
-    /// <summary>Warns before it records: a recorded set is known, and a crash in between must not silence the warning.</summary>
+    /// <summary>Records the set of a round that <see cref="Refusal"/> has admitted. It is known from then on.</summary>
     public void BeforeVector(RoundOrder round, bool isFixed, List<NodeEffect> effects)
     {
         if (SetOf(round, isFixed) is not { } set)
@@ -50,40 +42,17 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
         var own = Own;
         if (own is null || own.Sites != set.Sites || own.Kind != set.Kind)
         {
-            bool isReported = Warns(set, effects) || own is { IsReported: true };
-            own = new SiteSet(run, set.Sites, set.Kind, set.KMin) { IsReported = isReported };
             _sets.RemoveAll(IsEarlierStage);
-            _sets.Add(own);
-            effects.Add(new NodeEffect.RecordSites(own));
+            _sets.Add(set);
+            effects.Add(new NodeEffect.RecordSites(set));
         }
-
-        // Once on every connection, because the last one or its coordinator may have lost the message.
-        if (own.IsReported && !_hasToldAnalyst)
-        {
-            _hasToldAnalyst = true;
-            effects.Add(new NodeEffect.Tell(new NodeMessage.SitesChanged()));
-        }
-    }
-
-    private bool Warns(SiteSet set, List<NodeEffect> effects)
-    {
-        if (ChangeIn(set) is not { } exposed || record.IsApproved(set.Sites))
-        {
-            return false;
-        }
-
-        string text =
-            $"the sites of run {run} differ from those of an earlier job on this data by {record.NamesOf(exposed)}, "
-            + "whose own part the difference of the two results can reveal. To be asked first, set fixed-parties to true in the policy";
-        effects.Add(new NodeEffect.Warn(TrainingCodes.SummedWithOtherSites.Of($"{run}", text)));
-        return true;
     }
 
     /// <summary>Null if the round has a sample of the job's sites, and the server has not named them all.</summary>
     private SiteSet? SetOf(RoundOrder round, bool isFixed)
     {
         // An invitation is only the server's word, on which no approval may depend.
-        if (isFixed || record.AsksOwner)
+        if (isFixed || record.DemandsFixedParties)
         {
             return new SiteSet(run, round.Participants, SiteSetKind.Fixed, record.KMin);
         }

@@ -109,9 +109,6 @@ internal abstract record NodeEffect
     /// <summary>Add the job's sites to the dataset's record durably. If that fails, no later effect may happen.</summary>
     internal sealed record RecordSites(SiteSet Set) : NodeEffect;
 
-    /// <summary>Show the owner a warning.</summary>
-    internal sealed record Warn(Diagnostics.Diagnostic Diagnostic) : NodeEffect;
-
     /// <summary>The server stops and comes back: leave, and join again.</summary>
     public sealed record Rejoin : NodeEffect;
 }

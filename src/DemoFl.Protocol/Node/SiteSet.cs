@@ -34,9 +34,6 @@ internal sealed class SiteSet(RunId run, IEnumerable<NodeId> sites, SiteSetKind 
     /// <summary>The job's k_min; 0 if it was not recorded.</summary>
     public int KMin => kMin;
 
-    /// <summary>Whether the node has warned of this set, and therefore tells each coordinator of the run.</summary>
-    public bool IsReported { get; init; }
-
     /// <summary>
     /// The sites whose part follows from sums over two sets: those in only one of them. None if there are k, which hide each other.
     /// </summary>

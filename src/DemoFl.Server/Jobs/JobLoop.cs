@@ -214,11 +214,6 @@ internal sealed class JobLoop(
             var end = await supervisor.SuperviseAsync(entry, turn, events, running);
             var outcome = await running;
             await related.Recorded;
-            if (related.Refusal is { } refusal)
-            {
-                return (JobState.Failed, outcome with { Reason = refusal });
-            }
-
             if (outcome.Succeeded)
             {
                 return (JobState.Succeeded, outcome);

@@ -5,20 +5,14 @@ using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>Applies a <see cref="JobComparison"/> to one turn of a job: it reads the other jobs, and stops or warns this one.</summary>
+/// <summary>Applies a <see cref="JobComparison"/> to one turn of a job: it reads the other jobs, and warns this one.</summary>
 internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobDesk desk, CurrentRun current, IRunObserver next)
     : IRunObserver
 {
     private readonly JobComparison? _comparison = ComparisonOf(entry, job, store, desk);
 
-    /// <summary>The warning that the open round's sum would cause, or null. Only the coordinator's loop uses it.</summary>
-    private Diagnostic? _expected;
-
     /// <summary>The sites of a job without a model. All of them are in each of its sums.</summary>
     private string[]? _asked;
-
-    /// <summary>The reason for which the run was stopped, or null.</summary>
-    public string? Refusal { get; private set; }
 
     /// <summary>Completes when the job's record has the exposed sites, from which their nodes hear of it.</summary>
     public Task Recorded { get; private set; } = Task.CompletedTask;
@@ -33,11 +27,7 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         }
 
         Diagnostic[] diagnostics = [.. job.Description.Diagnostics, .. missed.Select(exposure => exposure.Warning)];
-        return job with
-        {
-            Description = job.Description with { Diagnostics = diagnostics },
-            Rules = job.Rules with { DescribeChangedSites = () => _expected },
-        };
+        return job with { Description = job.Description with { Diagnostics = diagnostics } };
     }
 
     public void On(CoordinatorEvent happened)
@@ -50,13 +40,6 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
 
         string[] named = [.. order.Participants.Select(party => run.Contacts.GetValueOrDefault(party, $"{party}"))];
         _asked = entry.HasModel ? null : named;
-        _expected = _comparison.ExposuresOf(named, run.Contacts.Values).FirstOrDefault()?.Warning;
-        if (run.Rounds.Committed == 0 && _comparison.RefusalOf(named) is { } refusal)
-        {
-            // The request to stop is queued as the round opens, and so before any party's answer.
-            Refusal = refusal;
-            run.Stop(TimeSpan.Zero);
-        }
     }
 
     public void On(RoundReport report)
@@ -105,7 +88,6 @@ internal sealed class RelatedJobs(JobEntry entry, Job job, JobStore store, IJobD
         {
             SamplesParties = job.Rules.Fraction < 1 || job.Rules.Groups > 0,
             NamedSites = job.Description.Sites,
-            AcceptsChange = job.Description.WrittenPartyLoss == PartyLossPolicy.Continue,
         };
 
         ComparedJob WithSites(JobTrace trace, uint number) => trace.WithSitesOf(store.FolderOf(number)).AsJob(number);

@@ -79,7 +79,7 @@ internal static class PolicySettings
         PolicySetting.Truth("hybrid-keys", "has no effect, because key agreement is always post-quantum (ML-KEM)", (p, _) => p),
         PolicySetting.Truth(
             "fixed-parties",
-            "accept training only with on-party-lost wait or an epsilon, and ask about changed sites",
+            "accept training only with on-party-lost wait or an epsilon",
             (p, b) => p with { FixedParties = b }
         ),
         PolicySetting.Truth("signed-code", "has no effect, because a round must always sign the terms of its training code", (p, _) => p),

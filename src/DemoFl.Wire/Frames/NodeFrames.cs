@@ -47,7 +47,6 @@ internal static class NodeFrames
             ReplacementAgreed = new V1.ReplacementAgreed { Round = m.Round.Value, Replacement = Records.ToWire(m.Signed) },
         },
         NodeMessage.Ready m => new Frame { Ready = new V1.RollCallStep { Round = m.Round.Value } },
-        NodeMessage.SitesChanged => new Frame { SitesChanged = true },
         NodeMessage.HeldOutSeen => new Frame { HeldOutSeen = true },
         NodeMessage.Resealed m => new Frame { Resealed = new V1.Resealed { Round = m.Round.Value, Term = m.Term.Value } },
         NodeMessage.HolderSilent m => new Frame { HolderSilent = new V1.HolderSilent { Round = m.Round.Value, Slot = (uint)m.Slot.Index } },
@@ -79,7 +78,6 @@ internal static class NodeFrames
         Frame.FrameOneofCase.ReplacementAgreed => new NodeMessage.ReplacementAgreed(
             new Round(frame.ReplacementAgreed.Round), Records.FromWire(frame.ReplacementAgreed.Replacement)),
         Frame.FrameOneofCase.Ready => new NodeMessage.Ready(new Round(frame.Ready.Round)),
-        Frame.FrameOneofCase.SitesChanged => new NodeMessage.SitesChanged(),
         Frame.FrameOneofCase.HeldOutSeen => new NodeMessage.HeldOutSeen(),
         Frame.FrameOneofCase.Resealed => new NodeMessage.Resealed(new Round(frame.Resealed.Round), new Term(frame.Resealed.Term)),
         Frame.FrameOneofCase.HolderSilent => new NodeMessage.HolderSilent(

@@ -23,15 +23,15 @@ public sealed class SiteRecordTests : FolderTests
         File.WriteAllText(LoggedFit.PathOf(Book), $$"""{"run":"{{new RunId(1)}}","sites":[{{ids}}],"isEvaluation":false}""" + "\n");
         new LoggedFit($"{new RunId(2)}", IdsOf(9), IsEvaluation: false) { Kind = FitKind.Attempt }.AppendTo(Book);
         Read().Add(new SiteSet(new RunId(3), SitesOf(5), SiteSetKind.Invited, kMin: 3));
-        Read().Add(new SiteSet(new RunId(3), SitesOf(6), SiteSetKind.Invited, kMin: 3) { IsReported = true });
+        Read().Add(new SiteSet(new RunId(3), SitesOf(6), SiteSetKind.Invited, kMin: 3));
         Read().Add(new SiteSet(new RunId(4), SitesOf(7), SiteSetKind.Fixed, kMin: 5));
         Directory.CreateDirectory(Folder["fixed-parties"]);
         File.WriteAllBytes(Folder["fixed-parties", $"{new RunId(5)}"], Hash256.Of([5]).ToArray());
 
         var record = Read();
 
-        var sets = RecordedSets.In(record).Select(set => $"{set.Run.Value} {set.Sites.Count} {set.Kind} {set.KMin} {set.IsReported}");
-        Assert.Equal(["1 4 Invited 0 False", "3 6 Invited 3 True", "4 7 Fixed 5 False"], sets);
+        var sets = RecordedSets.In(record).Select(set => $"{set.Run.Value} {set.Sites.Count} {set.Kind} {set.KMin}");
+        Assert.Equal(["1 4 Invited 0", "3 6 Invited 3", "4 7 Fixed 5"], sets);
         Assert.Equal(SitesOf(7), record.Entries[^1].Sites);
         Assert.Equal(Hash256.Of([5]), Assert.Single(RecordedSets.DigestsIn(record)));
     }
@@ -174,6 +174,6 @@ public sealed class SiteRecordTests : FolderTests
     private SiteRecord Read(OwnerTableSource? source = null, CodeSites? code = null)
     {
         var job = new JobTerms("linear", default, 2, new ParameterLayout([new TensorShape("w", [2])]), Layout.Masked, 3, 3);
-        return SiteRecord.Read(source ?? Source, job, new PartySetStore(Folder.Path), asksOwner: code is null, code);
+        return SiteRecord.Read(source ?? Source, job, new PartySetStore(Folder.Path), demandsFixed: code is null, code);
     }
 }

@@ -1,5 +1,3 @@
-using DemoFl.Diagnostics;
-
 namespace DemoFl.Simulation;
 
 /// <summary>Hosts the product's <see cref="JobComparison"/> for each turn of one job, and writes the job's report.</summary>
@@ -10,7 +8,6 @@ internal sealed class ComparingHost(Federation federation, ServerHost server, St
     private readonly ComparisonPromises _promises = new(federation.Scenario.Job!, stored, federation.Tally);
     private readonly HashSet<string> _contacts = [];
     private JobComparison _comparison = null!;
-    private Diagnostic? _expected;
     private string[]? _tookPart;
     private NodeId[] _committing = [];
     private bool _hasPlannedCrash;
@@ -20,7 +17,6 @@ internal sealed class ComparingHost(Federation federation, ServerHost server, St
     {
         stored.Journal = journal;
         _tookPart = journal.CommittedRounds == 0 ? [] : stored.Sites;
-        _expected = null;
         _contacts.Clear();
         if (_job.NamesSites)
         {
@@ -31,11 +27,10 @@ internal sealed class ComparingHost(Federation federation, ServerHost server, St
         {
             SamplesParties = _job.Samples,
             NamedSites = _job.NamesSites ? [.. _job.Sites.Select(site => site.Name)] : [],
-            AcceptsChange = !_job.Waits,
         };
         _promises.OnTurn();
         _comparison.ReviewEarlierTurns().ForEach(Report);
-        return federation.Scenario.Rules with { DescribeChangedSites = () => _expected };
+        return federation.Scenario.Rules;
     }
 
     public void OnJoined(Resident node) => _contacts.Add(node.Name);
@@ -46,12 +41,6 @@ internal sealed class ComparingHost(Federation federation, ServerHost server, St
         {
             case CoordinatorEffect.Journal { Entry: JournalEntry.PartiesRecorded m }:
                 stored.History.OnRecorded(m.Record);
-                break;
-            case CoordinatorEffect.Report { Event: CoordinatorEvent.RoundStarted m }:
-                OnRoundStarted(NamesOf(m.Spec.Participants));
-                break;
-            case CoordinatorEffect.PrepareClosing m:
-                _promises.OnClosing(NamesOf(m.Spec.Participants));
                 break;
             case CoordinatorEffect.AcceptSums:
                 MayPlanCrash();
@@ -104,17 +93,6 @@ internal sealed class ComparingHost(Federation federation, ServerHost server, St
         {
             _hasPlannedCrash = true;
             server.CrashPlan.After(_draw.Between(1, 5));
-        }
-    }
-
-    private void OnRoundStarted(string[] sites)
-    {
-        _expected = _comparison.ExposuresOf(sites, _contacts).FirstOrDefault()?.Warning;
-        if (server.Machine.CommittedRounds == 0 && _comparison.RefusalOf(sites) is not null)
-        {
-            _promises.OnRefused(sites);
-            stored.IsRefused = true;
-            server.After(TimeSpan.Zero, () => server.Step(new CoordinatorInput.StopRequested()));
         }
     }
 

@@ -1,8 +1,8 @@
 namespace DemoFl.Simulation;
 
 /// <summary>
-/// The service's part beside promise P12: it refuses a second exact fit and reports related jobs if their sums differ by fewer than k
-/// sites, and does neither otherwise. Judges one job by the jobs' true histories, unless one of them is not recoverable.
+/// The service's part beside promise P12: it reports related jobs if, and only if, their sums differ by fewer than k sites.
+/// Judges one job by the jobs' true histories, unless one of them is not recoverable.
 /// </summary>
 internal sealed class ComparisonPromises(ServiceJob job, StoredJob own, Tally tally)
 {
@@ -16,15 +16,6 @@ internal sealed class ComparisonPromises(ServiceJob job, StoredJob own, Tally ta
         _related = [.. own.Store.Jobs.Where(IsRelated)];
         _areRelatedRecoverable = Array.TrueForAll(_related, other => other.History.IsRecoverable);
     }
-
-    public void OnRefused(string[] sites)
-    {
-        tally.Count("second exact fits refused");
-        Promise.Require(!IsJudged || IsSecondFit(sites), "P12: the service refuses a job that is no second exact fit");
-    }
-
-    public void OnClosing(string[] sites) =>
-        Promise.Require(!IsJudged || own.History.Rounds > 0 || !IsSecondFit(sites), "P12: a second exact fit reaches its first sum");
 
     public void OnReported(SiteExposure exposure, HashSet<string> contacts)
     {
@@ -99,10 +90,4 @@ internal sealed class ComparisonPromises(ServiceJob job, StoredJob own, Tally ta
     private int KMinWith(StoredJob other) => Math.Max(job.KMin, other.Facts.KMin);
 
     private bool IsClose(IEnumerable<string> sites, StoredJob other) => Difference(sites, other).Count < KMinWith(other);
-
-    private bool IsSecondFit(string[] sites)
-    {
-        var fits = Array.FindAll(_related, other => other.Facts.IsExactFit);
-        return own.Facts.IsExactFit && job.Waits && !IsKnown(sites, fits) && Array.Exists(fits, fit => IsClose(sites, fit));
-    }
 }

@@ -60,9 +60,6 @@ internal sealed record ServiceJob(IReadOnlyList<Site> Sites, bool Waits, Service
     /// <summary>The sets of sites for which the job has left requests.</summary>
     public HashSet<ValueList<NodeId>> Requested { get; } = [];
 
-    /// <summary>The sites whose nodes have warned of this job's set.</summary>
-    public HashSet<Site> Warned { get; } = [];
-
     /// <summary>The parties that the coordinator has fixed; empty before.</summary>
     public ValueList<NodeId> Fixed { get; private set; }
 

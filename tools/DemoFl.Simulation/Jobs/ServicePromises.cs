@@ -9,15 +9,12 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
     /// <summary>The sets with which each site has trained, and the highest k that it has recorded for each.</summary>
     private readonly Dictionary<(Site Site, ValueList<NodeId> Set), int> _joined = [];
     private readonly HashSet<(Site Site, ValueList<NodeId> Set)> _queried = [];
-    private readonly HashSet<(Site Site, ValueList<NodeId> Set)> _warned = [];
-    private readonly HashSet<NodeHost> _warning = [];
-    private readonly HashSet<NodeHost> _toldAnalyst = [];
 
     public void OnAsked(ServiceJob job, Site site, ValueList<NodeId> set)
     {
         tally.Count("requests for changed sites");
         job.Requested.Add(set);
-        RequireCause(job, site, set, "asks");
+        RequireCause(job, site, set);
         Promise.Require(job.Requested.Count == 1 || !job.IsUndisturbed, $"P12: one job leaves {site.Name} requests for several sets");
     }
 
@@ -30,15 +27,8 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
 
         switch (effect)
         {
-            case NodeEffect.Warn:
-                _warning.Add(node);
-                break;
-            case NodeEffect.Tell { Message: NodeMessage.SitesChanged }:
-                Promise.Require(job.Warned.Contains(site) || !isHonest, $"P12: {site.Name} warns the analyst without a cause");
-                _toldAnalyst.Add(node);
-                break;
             case NodeEffect.RecordSites m:
-                OnRecorded(job, node, site, m.Set.Sites);
+                OnRecorded(job, site, m.Set.Sites);
                 break;
             case NodeEffect.StoreParties when isHonest:
                 _joined.TryAdd((site, job.Fixed), 0);
@@ -63,10 +53,6 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
         Join(job, site, set);
         bool isRecorded = site.Entries.Exists(entry => entry.Kind is SiteSetKind.Fixed or SiteSetKind.Invited && entry.Sites == set);
         Promise.Require(isRecorded, $"P12: {site.Name} sends a vector before its set is recorded");
-        Promise.Require(
-            !job.Warned.Contains(site) || _toldAnalyst.Contains(node),
-            $"P12: {site.Name} answers for a changed set, and has not told this coordinator"
-        );
     }
 
     /// <summary>An owner who demands fixed parties relies on the other parties of the sum, which must have fixed the same set.</summary>
@@ -96,8 +82,6 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
     {
         bool ignoresRequest = job is { IsUndisturbed: true, Requested.Count: > 0 } && outcome.Succeeded;
         Promise.Require(!ignoresRequest, "P12: a job goes on without the sites that await an approval");
-        bool isTold = outcome.Reports.Any(report => report is CoordinatorEvent.Warning { Diagnostic.Code: "jobs-expose-site" });
-        Promise.Require(isTold || job.Warned.Count == 0 || !job.IsUndisturbed, "P12: owners are warned, and the analyst is not");
     }
 
     private static bool HasFixed(Site site, RoundOrder round)
@@ -125,18 +109,10 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
         return _queried.Any(query => query.Site == site && AreClose(query.Set, set, job.KMin));
     }
 
-    private void OnRecorded(ServiceJob job, NodeHost node, Site site, ValueList<NodeId> set)
+    private void OnRecorded(ServiceJob job, Site site, ValueList<NodeId> set)
     {
         var ofJob = job.Waits ? job.Fixed : job.Invited;
         Promise.Require(set == ofJob || !isHonest, $"P12: {site.Name} records a set of {set.Count} sites that is not its job's");
-        if (_warning.Remove(node))
-        {
-            tally.Count("warnings of changed sites");
-            RequireCause(job, site, set, "warns");
-            _warned.Add((site, set));
-            job.Warned.Add(site);
-        }
-
         if (IsJudged(site))
         {
             Join(job, site, set);
@@ -153,16 +129,14 @@ internal sealed class ServicePromises(bool isHonest, Tally tally)
         }
 
         tally.Count("close pairs of sets judged");
-        bool isCovered = site.Approved.Contains(set) || (!site.DemandsFixedParties && _warned.Contains((site, set)));
-        string lacking = site.DemandsFixedParties ? "an approval" : "a warning";
-        Promise.Require(isCovered, $"P12: two jobs of {site.Name} isolate fewer than k sites without {lacking}");
+        Promise.Require(site.Approved.Contains(set), $"P12: two jobs of {site.Name} isolate fewer than k sites without an approval");
     }
 
     /// <summary>A digest of release 6 may be of any set. Only honest services have such nodes.</summary>
-    private void RequireCause(ServiceJob job, Site site, ValueList<NodeId> set, string action)
+    private void RequireCause(ServiceJob job, Site site, ValueList<NodeId> set)
     {
         bool isNew = !_joined.ContainsKey((site, set)) && !site.Approved.Contains(set);
         bool mayBeClose = IsCloseToEarlier(job, site, set) || (isHonest && site.Digests.Count > 0);
-        Promise.Require(!IsJudged(site) || (isNew && mayBeClose), $"P12: {site.Name} {action} about a set that is known or exposes nobody");
+        Promise.Require(!IsJudged(site) || (isNew && mayBeClose), $"P12: {site.Name} asks about a set that is known or exposes nobody");
     }
 }

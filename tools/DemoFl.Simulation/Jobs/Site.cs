@@ -55,15 +55,13 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
 
         public bool SamplesParties => job.Samples;
 
-        public bool AsksOwner => site.DemandsFixedParties;
+        public bool DemandsFixedParties => site.DemandsFixedParties;
 
         public bool IsStrict => false;
 
-        public bool IsApproved(ValueList<NodeId> sites) => site.Approved.Contains(sites);
-
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
         {
-            if (IsApproved(sites))
+            if (site.Approved.Contains(sites))
             {
                 return null;
             }
@@ -72,7 +70,5 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
             job.Promises.OnAsked(job, site, sites);
             return "its owner has not approved the changed sites";
         }
-
-        public string NamesOf(ValueList<NodeId> exposed) => $"{exposed.Count} sites";
     }
 }

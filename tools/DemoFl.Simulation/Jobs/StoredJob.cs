@@ -24,8 +24,6 @@ internal sealed class StoredJob(ServiceStore store, ComparedJob facts)
     /// <summary>The sites whose nodes hear that the job has exposed them. They are in its record, which is replicated.</summary>
     public HashSet<string> ExposedSites { get; } = [];
 
-    public bool IsRefused { get; set; }
-
     public bool IsOver { get; set; }
 
     public bool IsDeleted => _trace is not null;

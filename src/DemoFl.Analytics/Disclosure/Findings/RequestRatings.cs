@@ -92,9 +92,9 @@ internal static class RequestRatings
             ModelRecipients
         );
 
-    public static RequestSummary OfFit(string[] columns) =>
+    public static RequestSummary OfFit(string[] columns, string[] exposed) =>
         new(
-            OfChangedSites("This model uses rows that were summed with other sites."),
+            OfChangedSites($"The sites differ from an earlier job's by {RequestWords.List(exposed, words: 3)}."),
             DisclosurePreview.Uncounted,
             columns,
             ModelRecipients

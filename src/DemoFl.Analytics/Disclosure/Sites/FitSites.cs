@@ -15,7 +15,7 @@ internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns,
     private RunId? _admitted;
     private RoundOrder? _refused;
 
-    /// <summary>Admits an attempt at the preparation. A refusal ends the run: without this site, the others would be asked again.</summary>
+    /// <summary>Admits an attempt at the preparation. A denial ends the run: without this site, the others would be asked again.</summary>
     /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
     public void AdmitPreparation(RoundOrder order)
     {

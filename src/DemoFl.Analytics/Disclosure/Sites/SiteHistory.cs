@@ -112,7 +112,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         string[] exposed = [.. earlier.SelectMany(ExposedWith).Distinct()];
         if (exposed is not [])
         {
-            _requests.Require(_parties, exposed, columns, trains);
+            _requests.Require(_parties, exposed, columns, trains, waits: !fit.IsEvaluation);
         }
 
         string[] ExposedWith(Answer answer) =>

@@ -6,8 +6,8 @@ using DemoFl.Protocol;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
-/// Names sites, and asks a dataset's owner about a job with changed sites. Level strict and <c>fixed-parties</c> leave the same request,
-/// so one approval covers both.
+/// Names sites, and asks a dataset's owner about a job with changed sites. A table's rounds and the record of jobs leave the same
+/// request, so one approval covers both.
 /// </summary>
 /// <param name="source">The dataset.</param>
 internal sealed class SiteRequests(OwnerTableSource source)
@@ -34,18 +34,27 @@ internal sealed class SiteRequests(OwnerTableSource source)
     }
 
     /// <summary>Requires approval of training or of an evaluation with a changed set of parties.</summary>
+    /// <remarks>Training waits for the owner. Its final evaluation does not, because the job can end without it.</remarks>
     /// <exception cref="NoAnswerException">The approval is missing.</exception>
-    public void Require(string[] parties, string[] exposed, string[] columns, bool trains)
+    public void Require(string[] parties, string[] exposed, string[] columns, bool trains, bool waits)
     {
         string work = trains ? "training" : "evaluation";
         string remedy = trains ? "name the same sites, or set an epsilon" : "name the same sites";
         string rule = $"with an earlier job, {work} reveals the totals of {Told(exposed)}; {remedy}";
+        string[] names = Array.ConvertAll(exposed, party => party == Unrecorded ? "an earlier site" : ShortNameOf(party));
         var request = RequestOf(parties, work) with
         {
-            Details = [$"It was refused: {rule}.", $"An approval covers all {work} with {NamesOf(parties)}."],
-            Summary = RequestRatings.OfFit(columns),
+            Details = [$"It is held back: {rule}.", $"An approval covers all {work} with {NamesOf(parties)}."],
+            Summary = RequestRatings.OfFit(columns, names),
         };
-        source.Consent.RequireQuestion(request, rule);
+        if (waits)
+        {
+            source.Consent.Await(request, rule);
+        }
+        else
+        {
+            source.Consent.RequireQuestion(request, rule);
+        }
     }
 
     /// <summary>The same for site functions, which have no epsilon. The request has the terms of that for training.</summary>

@@ -7,7 +7,7 @@ internal sealed record SiteExposure(string[] Sites, Diagnostic Warning);
 
 /// <summary>
 /// Compares the sites of one turn of a job with those of the service's other jobs. Two results over sets that differ by fewer than k_min
-/// sites reveal those sites' parts. A second exact fit is refused before its first sum, and other jobs are reported. Not thread-safe.
+/// sites reveal those sites' parts. The nodes ask their owners first, and this tells the analyst and the absent sites. Not thread-safe.
 /// </summary>
 /// <param name="own">The job, with the sites of its earlier turns.</param>
 /// <param name="jobs">The service's jobs, deleted ones included.</param>
@@ -23,33 +23,10 @@ internal sealed class JobComparison(ComparedJob own, IEnumerable<ComparedJob> jo
     /// <summary>The only sites that the job admits; empty for any.</summary>
     public required IReadOnlyList<string> NamedSites { get; init; }
 
-    /// <summary>Whether the job sets <c>on-party-lost</c> to continue, by which its author accepts a second exact fit.</summary>
-    public required bool AcceptsChange { get; init; }
-
-    /// <summary>The reason to stop a job whose first round opens with these sites, or null.</summary>
-    public string? RefusalOf(string[] sites)
-    {
-        if (!own.IsExactFit || AcceptsChange)
-        {
-            return null;
-        }
-
-        // Once a change has been accepted, a refusal would leave no set that may be fitted.
-        var fits = Array.FindAll(_others, other => other.IsExactFit);
-        bool isKnown = Array.Exists(fits, other => other.Sites.ToHashSet().SetEquals(sites));
-        if (isKnown || Array.Find(fits, other => Difference(other, sites) is not []) is not { } fit)
-        {
-            return null;
-        }
-
-        string remedy = fit.IsHidden ? "Ask an administrator which sites to name" : "Name the same sites";
-        return $"{Describe(fit, Difference(fit, sites))}. {remedy}, or set on-party-lost to continue to accept that";
-    }
-
     /// <summary>The exposures that a sum over these sites would cause, that with the newest job first.</summary>
     /// <param name="sites">The sites.</param>
     /// <param name="contacts">The nodes that have tried to join in this turn, admitted or not.</param>
-    public IEnumerable<SiteExposure> ExposuresOf(string[] sites, IEnumerable<string> contacts)
+    private IEnumerable<SiteExposure> ExposuresOf(string[] sites, IEnumerable<string> contacts)
     {
         // The first job with these sites was reported. Since deleted jobs count, a warning for its repeats would never end.
         if (Array.Exists(_others, other => other.Sites.ToHashSet().SetEquals(Beside(other, sites, contacts))))

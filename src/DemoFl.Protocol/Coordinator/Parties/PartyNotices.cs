@@ -63,15 +63,6 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         Notify(member, record, effects);
     }
 
-    /// <summary>Passes on a party's warning. Only the service may name sites, because the other job may be private.</summary>
-    public void OfChangedSites(List<CoordinatorEffect> effects)
-    {
-        const string Text =
-            "a node reports that this job's sites differ by fewer than k-min from those of an earlier job on its data, so the difference "
-            + "of the two results can reveal a site's own part. Pass on only one result, and keep the same sites or set an epsilon";
-        Warn(rules.DescribeChangedSites?.Invoke() ?? TrainingCodes.JobsExposeSite.Of("an earlier job", Text), effects);
-    }
-
     /// <summary>Passes on a party's warning, and tells neither which parties have sent it nor how many.</summary>
     public void OfSeenRows(List<CoordinatorEffect> effects)
     {

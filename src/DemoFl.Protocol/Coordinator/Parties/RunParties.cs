@@ -286,9 +286,6 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         _notices.OnArrived(member, _record, effects);
     }
 
-    /// <inheritdoc cref="PartyNotices.OfChangedSites"/>
-    public void OnSitesChanged(List<CoordinatorEffect> effects) => _notices.OfChangedSites(effects);
-
     /// <summary>Warns that a party's held-out rows may have trained the model. Returns true if the run is refused instead.</summary>
     public bool OnHeldOutSeen(List<CoordinatorEffect> effects)
     {

@@ -90,7 +90,6 @@ internal static class Samples
         new NodeMessage.Resealed(Round, new Term(5)),
         new NodeMessage.Availability("not now"),
         new NodeMessage.Ready(Round),
-        new NodeMessage.SitesChanged(),
         new NodeMessage.HeldOutSeen(),
         new NodeMessage.HolderSilent(Round, new Slot(2)),
         new NodeMessage.Voted(Term, [Node(2), Node(0), Node(1)]),
