@@ -98,6 +98,10 @@ internal sealed record Gate
     public static IEnumerable<Decision> Decisions(ConsentPlace place, string kind) =>
         new DecisionStore(place).All.Where(decision => decision.Ask.Kind == kind);
 
+    /// <summary>The same without those that cannot be read, for wording a request.</summary>
+    public static IEnumerable<Decision> ReadableDecisions(ConsentPlace place, string kind) =>
+        new DecisionStore(place).Readable.Where(decision => decision.Ask.Kind == kind);
+
     /// <summary>Deletes decisions that later events have made void, so that the same ask is put to the owner again.</summary>
     public static void Forget(ConsentPlace place, Func<Decision, bool> isVoid) => new DecisionStore(place).RemoveAll(isVoid);
 
@@ -200,6 +204,7 @@ internal sealed record Gate
         {
             WasDenied = known is { IsRefusal: true } or { WasDenied: true },
             Narrowed = known?.Narrowed ?? OwnedProject.InheritedScope(section),
+            InheritsNarrowing = known is null or { InheritsNarrowing: true },
         };
 }
 

@@ -145,7 +145,7 @@ internal sealed class NodeCommand
         Owner.AddTo(command);
         _page.AddTo(command);
         command.Add(NodePolicyCommand.Create());
-        command.Add(NodeApproveCommand.Create());
+        command.Add(ApproveCommand.ForJobs());
         command.Add(NodeLogCommand.Create());
         command.Add(NodeCallsCommand.Create());
         command.Add(Projects.NodeProjectCommand.Create());

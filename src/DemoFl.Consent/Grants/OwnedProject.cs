@@ -59,7 +59,7 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
     public bool Narrow(ProjectScope scope)
     {
         var store = new DecisionStore(Place);
-        if (!store.Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? found with { Narrowed = scope } : null))
+        if (!store.Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? Narrowed(found) : null))
         {
             return false;
         }
@@ -71,6 +71,8 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
         }
 
         return true;
+
+        Decision Narrowed(Decision found) => found with { Narrowed = scope, InheritsNarrowing = false };
 
         Decision? NarrowedUnlessApproved(Decision? found)
         {

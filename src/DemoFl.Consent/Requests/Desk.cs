@@ -41,7 +41,7 @@ internal sealed class Desk(string state)
         List<Request> requests = [];
         foreach (var place in places)
         {
-            foreach (var decision in new DecisionStore(place).All.Where(IsOwners))
+            foreach (var decision in new DecisionStore(place).Readable.Where(IsOwners))
             {
                 var ofJobs = jobs.Where(sections => sections.Any(listed => listed.Is(place.Folder, decision.Ask.Id)));
                 requests.AddRange(ofJobs.Select(RequestOf).DefaultIfEmpty(new Request([new FiledSection(place, decision)])));
@@ -68,12 +68,13 @@ internal sealed class Desk(string state)
     public Request? Decide(Request request, RequestState decision, string note, Func<FiledSection, Func<bool>, bool> log)
     {
         using var listing = _index.TryLock();
-        if (Reread(request)?.Digest != request.Digest)
+        var current = Reread(request);
+        if (current?.Digest != request.Digest)
         {
             return null;
         }
 
-        if (decision == RequestState.Approved && Reread(request)?.DeniedPart is not null)
+        if (decision == RequestState.Approved && current?.DeniedPart is not null)
         {
             return null;
         }

@@ -125,7 +125,7 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
         var place = ConsentPlace.OfJobs(state, node);
         var jobs = new DecisionStore(place);
         List<(uint, FiledSection)> withdrawn = [];
-        if (!jobs.All.Any(IsOfEndedJob) && !_index.Read(node).Any(IsObsolete))
+        if (!jobs.Readable.Any(IsOfEndedJob) && !_index.Read(node).Any(IsObsolete))
         {
             return withdrawn;
         }
@@ -146,7 +146,7 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
             }
         }
 
-        foreach (var decision in jobs.All.Where(IsOfEndedJob).ToList())
+        foreach (var decision in jobs.Readable.Where(IsOfEndedJob).ToList())
         {
             if (decision.State == RequestState.Approved)
             {

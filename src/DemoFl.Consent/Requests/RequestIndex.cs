@@ -81,8 +81,8 @@ internal sealed record ListedSection(string Run, uint Job, string Place, string 
 
     public bool IsSameAs(ListedSection other) => Is(other.Folder, other.Request);
 
-    /// <summary>Null if its decision has gone.</summary>
-    public FiledSection? Find() => new DecisionStore(Address).Find(Request) is { } decision ? new FiledSection(Address, decision) : null;
+    /// <summary>Null if its decision has gone, or cannot be read.</summary>
+    public FiledSection? Find() => new DecisionStore(Address).FindReadable(Request) is { } found ? new FiledSection(Address, found) : null;
 
     public bool IsPending() => Find()?.Decision.State == RequestState.Pending;
 }

@@ -35,6 +35,9 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     /// <summary>The scope to which the owner has narrowed a project, or null.</summary>
     public ProjectScope? Narrowed { get; init; }
 
+    /// <summary>Whether all of that narrowing follows from other versions of the project, so that deleting this one loses none.</summary>
+    public bool InheritsNarrowing { get; init; }
+
     /// <summary>The risk at which a project has approved a plan in place of its owner, or null.</summary>
     public Privacy.Risk? PassedAt { get; init; }
 

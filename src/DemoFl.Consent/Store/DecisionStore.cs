@@ -21,14 +21,10 @@ internal sealed class DecisionStore(ConsentPlace place)
     private readonly EarlierDecisions _earlier = new(place.Folder);
 
     /// <summary>All decisions, oldest first.</summary>
-    public IEnumerable<Decision> All
-    {
-        get
-        {
-            var decisions = Ids.Select(Find).OfType<Decision>();
-            return decisions.OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
-        }
-    }
+    public IEnumerable<Decision> All => InOrder(Ids.Select(Find));
+
+    /// <summary>The same without those that cannot be read. Any of them could be a denial, so this never decides on an ask.</summary>
+    public IEnumerable<Decision> Readable => InOrder(Ids.Select(FindReadable));
 
     public IEnumerable<string> Ids
     {
@@ -62,6 +58,20 @@ internal sealed class DecisionStore(ConsentPlace place)
         }
     }
 
+    /// <summary>Null also if the decision cannot be read, of which the owner is warned.</summary>
+    public Decision? FindReadable(string id)
+    {
+        try
+        {
+            return Find(id);
+        }
+        catch (Exception e) when (e is InvalidDataException or UnauthorizedAccessException)
+        {
+            DiagnosticSink.Report(NodeCodes.DecisionUnreadable.Of(PathOf(id), e.Message));
+            return null;
+        }
+    }
+
     /// <summary>Replaces a decision under the place's lock. Only deletions follow the write, so a full disk changes nothing.</summary>
     /// <param name="id">The ask's ID.</param>
     /// <param name="change">Gets the stored decision or null, and returns the new one, or null to change nothing.</param>
@@ -83,10 +93,10 @@ internal sealed class DecisionStore(ConsentPlace place)
 
     public void RemoveAll(Func<Decision, bool> isObsolete)
     {
-        if (All.Any(isObsolete))
+        if (Readable.Any(isObsolete))
         {
             using var fileLock = Lock();
-            All.Where(isObsolete).ToList().ForEach(Remove);
+            Readable.Where(isObsolete).ToList().ForEach(Remove);
         }
     }
 
@@ -99,9 +109,9 @@ internal sealed class DecisionStore(ConsentPlace place)
         }
 
         using var fileLock = Lock();
-        Decision[] all = [.. All.OrderBy(decision => decision.Time)];
+        Decision[] all = [.. Readable.OrderBy(decision => decision.Time)];
         var open = all.Where(found => found.State is RequestState.Pending or RequestState.Withdrawn);
-        var undecided = open.Where(found => found is { WasDenied: false, Narrowed: null });
+        var undecided = open.Where(found => !found.WasDenied && (found.Narrowed is null || found.InheritsNarrowing));
         var lapsed = all.Where(found => found.State == RequestState.Lapsed);
         foreach (var old in undecided.SkipLast(MaxUndecided).Concat(lapsed.SkipLast(MaxLapsed)))
         {
@@ -129,6 +139,9 @@ internal sealed class DecisionStore(ConsentPlace place)
     }
 
     public void ForgetShown(string id) => File.Delete(MarkOf(id));
+
+    private static IEnumerable<Decision> InOrder(IEnumerable<Decision?> decisions) =>
+        decisions.OfType<Decision>().OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
 
     private static JsonNode? ReadFile(string path)
     {

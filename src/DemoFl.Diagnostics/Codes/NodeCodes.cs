@@ -274,6 +274,13 @@ internal static class NodeCodes
         "Put the newest copy back. If only this node uses the dataset, that is the file whose name ends in `.last-seen`."
     );
 
+    public static readonly DiagnosticCode DecisionUnreadable = new(
+        "decision-unreadable",
+        Owner,
+        "The file of a request cannot be read. It is not listed, and the node refuses every job that depends on it.",
+        "Give the node's account access to the file, restore it, or delete it so that the analyst can ask again."
+    );
+
     public static readonly DiagnosticCode DecisionNotLogged = new(
         "decision-not-logged",
         Owner,

@@ -92,11 +92,6 @@ internal sealed partial record NodeHost
     private NodeOptions OpenState(NodeOptions options)
     {
         var (rules, record, books) = Owner.Open(options.Name);
-        if (RequiresApproval)
-        {
-            Directory.CreateDirectory(new ApprovalPlaces(Owner.State).JobsFolder(options.Name));
-        }
-
         bool remembersJobs = Stays || KeepsBook;
         string folder = OwnerFolder.PathOf(Owner.State, options.Name);
         return options with

@@ -18,7 +18,7 @@ internal sealed record CodeStore(string State, string Data)
 
     public ConsentPlace Place => new(Data, Path.GetFullPath(Path.Combine(Folder, "requests")));
 
-    private IEnumerable<Decision> Decisions => Gate.Decisions(Place, AskKind.Code);
+    private IEnumerable<Decision> Decisions => Gate.ReadableDecisions(Place, AskKind.Code);
 
     private IEnumerable<Decision> Approved => Decisions.Where(decision => decision.State == RequestState.Approved);
 

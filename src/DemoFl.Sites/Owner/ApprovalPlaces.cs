@@ -11,9 +11,6 @@ internal sealed class ApprovalPlaces(string state)
 {
     public ConsentPlace Rosters => ConsentPlace.OfRosters(Path.Combine(state, RosterStore.FolderName));
 
-    /// <summary>The folder of one node's requests for jobs, or the parent of all nodes' folders.</summary>
-    public string JobsFolder(string? node) => Path.Combine(ConsentPlace.JobsRoot(state), node ?? "");
-
     /// <summary>The nodes, then the datasets, then the rosters.</summary>
     public IEnumerable<ConsentPlace> All()
     {
@@ -23,10 +20,10 @@ internal sealed class ApprovalPlaces(string state)
         return nodes.Concat(data).Append(Rosters);
     }
 
-    /// <summary>The nodes that have run with <c>--require-approval</c>, or only the named one of them.</summary>
+    /// <summary>The nodes that have had a request for a job, or only the named one of them.</summary>
     public ConsentPlace[] Nodes(string? only)
     {
-        var root = new DirectoryInfo(JobsFolder(node: null));
+        var root = new DirectoryInfo(ConsentPlace.JobsRoot(state));
         var folders = root.Exists ? root.GetDirectories() : [];
         var names = folders.Select(folder => folder.Name).Where(name => only is null || name == only);
         return [.. names.Order(StringComparer.Ordinal).Select(name => ConsentPlace.OfJobs(state, name))];

@@ -21,12 +21,6 @@ internal static class CasesOfNodes
             f => [.. NodeLine(f), "--policy", f.Write("p.yaml", "level: [trial=dp]\n")],
         ["{folder} holds earlier state of this node. Move it to {folder}, or leave --state out."] =
             f => [.. NodeLine(f), "--keys", With(f, "node-log/alice"), "--state", f["state"]],
-        ["There are no approvals in {folder}. Start the node with --require-approval, and pass its --state or --keys here."] =
-            f => ["node", "approve", "--state", f.Path],
-        ["--deny needs the ID of a request. Run the command without --deny to list them."] =
-            f => ["node", "approve", "--deny"],
-        ["There is no request {id}; its job may have ended or changed. Run the command without an ID to list them."] =
-            f => ["node", "approve", "1", "--state", With(f, "approvals/alice")],
         ["Give the ID of a request, and at most one of --show, --deny and --revoke. Without them, requests are listed."] =
             f => ["approve", "--revoke"],
         ["A note is sent only with the denial of an analyst's request. Add --deny, or leave --note out."] =

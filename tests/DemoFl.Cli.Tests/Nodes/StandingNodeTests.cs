@@ -257,7 +257,7 @@ public sealed class StandingNodeTests : FolderTests
     }
 
     private async Task<IEnumerable<JsonObject>> ApproveAsync(params string[] args) =>
-        (await NodeApproveCommand.Create().FactsAsync([.. args, "--state", Folder["state"]]))["requests"]!.AsArray().Cast<JsonObject>();
+        (await ApproveCommand.ForJobs().FactsAsync([.. args, "--state", Folder["state"]]))["requests"]!.AsArray().Cast<JsonObject>();
 
     private async Task<double> AccuracyAsync(string? model, string file, string table)
     {

@@ -7,12 +7,20 @@ public sealed class UnreadableDecisionTests : FolderTests
     [Theory]
     [InlineData("{", "is damaged; delete it, and the analyst can ask again.")]
     [InlineData("""{"format": 3}""", "has a newer format than this program reads. Upgrade DemoFl.")]
-    public async Task List_UnreadableDecision_NamesItsFile(string content, string message)
+    public async Task Decision_Unreadable_StopsOnlyItsOwnAsk(string content, string message)
     {
-        string folder = Directory.CreateDirectory(ConsentPlace.OfJobs(Folder.Path, "alice").Folder).FullName;
-        string file = Path.Combine(folder, "0123.json");
+        var place = ConsentPlace.OfJobs(Folder.Path, "alice");
+        string file = Path.Combine(Directory.CreateDirectory(place.Folder).FullName, "0123.json");
         await File.WriteAllTextAsync(file, content);
 
-        await ApproveCommand.Create().RefusesAsync(["--state", Folder.Path], ExitCode.Usage, $"{file} {message}");
+        var refusal = Assert.Throws<InvalidDataException>(() => Consent.Gate.Silent.Decide(Job("0123", 1)));
+        Consent.Gate.Silent.Decide(Job("0456", 2));
+        var (_, warnings) = await ApproveCommand.Create().RunAsync("0456", "--state", Folder.Path);
+
+        Assert.Equal($"{file} {message}", refusal.Message);
+        Assert.Contains($"{file} {message}", warnings, StringComparison.Ordinal);
+        Assert.True(Consent.Gate.Silent.Covers(Job("0456", 2)));
+
+        Section Job(string id, uint number) => new(place, Ask.OfJob(new(id, "run", number, "", "training", "ana", "", "", [], [], [])));
     }
 }

@@ -139,11 +139,21 @@ public sealed class WholeRequestTests : FolderTests
         await ApproveAsync("1");
         Node.Close((_, _) => true);
 
-        const string Message = "The job of request 1 has ended, so each section stands alone. List them, and give one's ID.";
+        const string Message = "No job waits for request 1 any longer, so list its sections, and give one's ID.";
         await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, Message);
         await ApproveAsync("1", "--revoke");
 
         Assert.Equal([RequestState.Pending, RequestState.Pending], _source.Approvals.All.Select(decision => decision.State));
+    }
+
+    [Fact]
+    public async Task Deny_NumberOfAWithdrawnJob_DoesNotFallOnItsCode()
+    {
+        FileJobWithCode(Risk.Medium, SandboxKind.Bubblewrap);
+        await ShowAsync(1);
+        Node.Close((_, _) => true);
+
+        await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, "No job waits for request 1");
     }
 
     [Fact]

@@ -9,8 +9,24 @@ using DemoFl.Sites;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl approve</c>: shows an owner every request of their nodes and datasets, and records a decision.</summary>
-internal sealed class ApproveCommand
+/// <param name="isForJobs">Whether it is <c>demofl node approve</c>, which has only the requests for jobs.</param>
+internal sealed class ApproveCommand(bool isForJobs)
 {
+    private const string Description = """
+        List, show, approve, deny or revoke what analysts have asked of your data, and a roster's new members.
+        A job has one request. Its sections are the job, plan or project, new code, and options such as your site's own figures.
+        Approving the request approves all sections that you have not denied. To decide on one alone, give its ID from the details.
+        A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
+
+        Examples:
+          demofl approve --config node.yaml
+          demofl approve patients.csv
+          demofl approve 7 --show
+          demofl approve 7
+          demofl approve 7 --deny --note "Please use the same patients in every question."
+          demofl approve 5d41402abc4b2a76b9719d911017c592 --revoke --table patients.csv
+        """;
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Argument<string?> _id = new("ID")
@@ -39,40 +55,16 @@ internal sealed class ApproveCommand
     private readonly StateFolderOptions _state = new();
     private readonly Option<bool> _json = Facts.JsonOption();
 
-    public static Command Create() => new ApproveCommand().Build();
+    public static Command Create() => new ApproveCommand(isForJobs: false).Build(Description);
 
-    private Command Build()
+    public static Command ForJobs() =>
+        new ApproveCommand(isForJobs: true).Build("The same as `demofl approve`, but only for the requests of single jobs.");
+
+    private Command Build(string description)
     {
-        var command = new Command(
-            "approve",
-            """
-            List, show, approve, deny or revoke what analysts have asked of your data, and a roster's new members.
-            A job has one request. Its sections are the job, plan or project, new code, and options such as your site's own figures.
-            Approving the request approves all sections that you have not denied. To decide on one alone, give its ID from the details.
-            A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
-
-            Examples:
-              demofl approve --config node.yaml
-              demofl approve patients.csv
-              demofl approve 7 --show
-              demofl approve 7
-              demofl approve 7 --deny --note "Please use the same patients in every question."
-              demofl approve 5d41402abc4b2a76b9719d911017c592 --revoke --table patients.csv
-            """
-        )
-        {
-            _id,
-            _show,
-            _wait,
-            _deny,
-            _note,
-            _revoke,
-            _table,
-            _name,
-            _state.Folder,
-            _state.Config,
-            _json,
-        };
+        var command = new Command("approve", description) { _id, _show, _wait, _deny, _note, _revoke };
+        Option[] places = isForJobs ? [_name, _state.Folder, _state.Config] : [_table, _name, _state.Folder, _state.Config];
+        Array.ForEach([.. places, _json], command.Add);
         command.SetRefusingAction(RunAsync);
         return command;
     }
@@ -85,7 +77,7 @@ internal sealed class ApproveCommand
     }
 
     /// <summary>Records a decision on the version that the owner has read.</summary>
-    public static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
+    private static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
     {
         var chosen = shown;
         if (state == RequestState.Approved && !IsNumberOf(shown, id) && !shown.Request.WasShown)
@@ -101,13 +93,23 @@ internal sealed class ApproveCommand
         }
 
         var decided = chosen.Decide(state, note) ?? throw Changed(id);
-        return decided with { Outcomes = [.. WholeRequest.Outcomes(shown.After(decided).Request, shown.StateFolder)] };
+        var outcomes = WholeRequest.Outcomes(shown.After(decided).Request, shown.StateFolder);
+        if (state == RequestState.Approved && shown.Decision.State == RequestState.Ended)
+        {
+            outcomes = outcomes.Append("You had ended this project, and it is now open again. `demofl node project NAME --end` ends it.");
+        }
+
+        return decided with { Outcomes = [.. outcomes] };
     }
 
     /// <summary>The sections of an ended job keep its number. Only a revocation concerns them all.</summary>
     private static ShownRequest[] Meant(ShownRequest[] found, string id, RequestState decision)
     {
-        if (found is not [var first, _, ..] || !IsNumberOf(first, id))
+        // A denial that was meant for the job must not fall on its withdrawn code, or on an accepted column of persons.
+        var first = found[0];
+        bool isRemnant = first.Decision is { State: RequestState.Withdrawn } or { State: RequestState.Approved, Ask.Kind: AskKind.Person };
+        bool isAmbiguous = found.Length > 1 || (isRemnant && decision == RequestState.Denied);
+        if (!isAmbiguous || !IsNumberOf(first, id))
         {
             return found;
         }
@@ -116,7 +118,7 @@ internal sealed class ApproveCommand
         var meant = Array.FindAll(found, shown => shown.Decision.State == state);
         return meant is [_] || (meant is not [] && decision == RequestState.Pending)
             ? meant
-            : throw new CliException($"The job of request {id} has ended, so each section stands alone. List them, and give one's ID.");
+            : throw new CliException($"No job waits for request {id} any longer, so list its sections, and give one's ID.");
     }
 
     private static bool IsNumberOf(ShownRequest shown, string id) => shown.Number is { } number && id == $"{number}";
@@ -130,7 +132,7 @@ internal sealed class ApproveCommand
         string? table = parsed.GetValue(_table);
         string state = _state.Read(parsed);
         string? file = id is null ? null : CommandContext.Current.PathOf(id);
-        if (table is null && File.Exists(file))
+        if (!isForJobs && table is null && File.Exists(file))
         {
             id = null;
             table = file;
@@ -244,11 +246,11 @@ internal sealed class ApproveCommand
         return parsed.GetValue(_revoke) ? RequestState.Pending : RequestState.Approved;
     }
 
-    private static IEnumerable<ConsentPlace> Choose(ApprovalPlaces places, string? table, string? node)
+    private IEnumerable<ConsentPlace> Choose(ApprovalPlaces places, string? table, string? node)
     {
         if (table is null)
         {
-            return node is null ? places.All() : places.Nodes(node);
+            return node is null && !isForJobs ? places.All() : places.Nodes(node);
         }
 
         string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(table));

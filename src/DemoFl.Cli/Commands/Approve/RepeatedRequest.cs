@@ -20,7 +20,7 @@ internal static class RepeatedRequest
             return null;
         }
 
-        var decisions = Gate.Decisions(shown.Place, shown.Ask.Kind).OrderBy(decision => decision.Time);
+        var decisions = Gate.ReadableDecisions(shown.Place, shown.Ask.Kind).OrderBy(decision => decision.Time);
         var approved = decisions.Where(other => other.State is RequestState.Approved or RequestState.Lapsed).Select(other => other.Ask);
         var newestFirst = approved.Where(other => IsAlike(other, shown.Ask)).Reverse();
         var own = RequestText.Of(shown.Decision);

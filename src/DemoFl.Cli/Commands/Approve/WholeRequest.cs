@@ -129,7 +129,7 @@ internal static class WholeRequest
     }
 
     private static bool HasEarlierCode(FiledSection code) =>
-        Gate.Decisions(code.Place, AskKind.Code).Any(other => other.State == RequestState.Approved);
+        Gate.ReadableDecisions(code.Place, AskKind.Code).Any(other => other.State == RequestState.Approved);
 
     private static string Uncapitalised(string heading) => heading is "" ? "" : char.ToLowerInvariant(heading[0]) + heading[1..];
 }
