@@ -35,7 +35,7 @@ issue() {
 start_site() {
   demofl kit install "$1/$1.kit" --folder "$1"
   cp "trial/$1.csv" "$1/data.csv"
-  demofl node --config "$1/node.yaml" "${@:2}" &
+  demofl node --config "$1/node.yaml" --train-unasked "${@:2}" &
   trap 'kill $(jobs -p)' EXIT
 }
 

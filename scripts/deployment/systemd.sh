@@ -28,7 +28,7 @@ PYTHON
   send /home/owner s1 north
   vm chown -R owner: /home/owner
   for name in s1 north; do vm "cd /home/owner/$name && runuser -u owner demofl kit install $name.kit"; done
-  vm "sed -i -e s/data.csv/data.sql/ -e '\$a metrics-port: 0.0.0.0:9464' /home/owner/north/node.yaml"
+  vm "sed -i -e s/data.csv/data.sql/ -e 's/^# train-unasked/train-unasked/' -e '\$a metrics-port: 0.0.0.0:9464' /home/owner/north/node.yaml"
   # Outside its unit, the server must name the missing capability.
   prints CAP_NET_BIND_SERVICE vm '! runuser -u owner -- demofl server --config /home/owner/s1/server.yaml 2>&1'
   vm 'cp /home/owner/*/*.service /etc/systemd/system && systemctl enable --now demofl-s1 demofl-north'

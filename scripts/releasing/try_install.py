@@ -163,7 +163,8 @@ def try_federation(program: Command, folder: Path) -> None:
         with ExitStack() as processes:
             processes.enter_context(running([*program, "server", "--config", "hub/server.yaml"], folder, environment))
             for site in SITES:
-                processes.enter_context(running([*program, "node", "--config", f"{site}/node.yaml"], folder, environment))
+                node = [*program, "node", "--config", f"{site}/node.yaml", "--train-unasked"]
+                processes.enter_context(running(node, folder, environment))
             demofl("job", "submit", "job.yaml", "--wait", "--wait-for-server", "2m")
             # A server that had lost its folder would number the second job 1 again.
             demofl("job", "download", job, "--out", f"model{job}")

@@ -33,6 +33,12 @@ internal abstract record SiteSettings(string Name, DataOwner Owner, DataSettings
     /// <summary>Whether each job waits for the owner's approval.</summary>
     public bool RequiresApproval { get; init; }
 
+    /// <summary>The owner's standing grant for training and evaluation. It waives no finding.</summary>
+    public bool TrainsUnasked { get; init; }
+
+    /// <summary>Whether training and evaluation need a grant. Starting a node that does not stay is consent to one job.</summary>
+    public bool AsksBeforeTraining => Stays && KeepsBook && !TrainsUnasked;
+
     /// <summary>Whether the parties save the final model of each job.</summary>
     public bool KeepsModels { get; init; }
 

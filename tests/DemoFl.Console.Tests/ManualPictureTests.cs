@@ -103,7 +103,7 @@ public sealed class ManualPictureTests(Chromium chromium) : IDisposable
         var listening = await TrialSites.EventAsync(server, "listening");
         foreach (string name in Hospitals)
         {
-            _sites.Start($"node --server {listening["address"]} --name {name} --keys {name} --data generated --stay");
+            _sites.Start($"node --server {listening["address"]} --name {name} --keys {name} --data generated --stay --train-unasked");
         }
 
         _sites.Folder.Write("job.yaml", $"model: mlp:128\ndata: generated\nparties: {Hospitals.Length}\nrounds: 60\nepochs: 5\nlr: 0.002");

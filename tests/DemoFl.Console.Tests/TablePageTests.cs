@@ -16,7 +16,7 @@ public sealed class TablePageTests(Chromium chromium)
         File.SetLastWriteTimeUtc(table, new DateTime(2024, 5, 6, 7, 8, 0, DateTimeKind.Utc));
         var server = sites.Start("server --service --port 0 --admin-token-file token");
         var address = (await TrialSites.EventAsync(server, "listening"))["address"];
-        var node = sites.Start($"node --server {address} --data north.csv --stay --page 0");
+        var node = sites.Start($"node --server {address} --data north.csv --stay --train-unasked --page 0");
         var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
         var key = JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
 

@@ -51,7 +51,7 @@ internal sealed class TrialSites : IDisposable
         foreach (string site in new[] { "east", "south" })
         {
             string options = forProjects ? $"--state {site}" : "--no-book --allow study";
-            Start($"node --server {_server} --name {site} --data {site}.csv --stay {options}");
+            Start($"node --server {_server} --name {site} --data {site}.csv --stay --train-unasked {options}");
         }
 
         Key = $"{JsonNode.Parse(await RunAsync("node steward maria --config node.yaml"))!["key"]}";

@@ -126,6 +126,7 @@ public sealed class EvaluationTests : FolderTests
                 {
                     node.Server = service.Address;
                     node.KeysFolder = Folder[name];
+                    node.TrainUnasked = true;
                     node.PolicyFile = file;
                 });
         }

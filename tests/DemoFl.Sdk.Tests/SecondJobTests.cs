@@ -328,6 +328,7 @@ public sealed class SecondJobTests : FolderTests
                 {
                     node.Server = service.Address;
                     node.KeysFolder = Folder[name];
+                    node.TrainUnasked = true;
                     node.PolicyFile = policy;
                 });
         }

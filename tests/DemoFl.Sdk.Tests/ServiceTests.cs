@@ -19,6 +19,7 @@ public sealed class ServiceTests : FolderTests
         log.Configure(builder.Logging);
         builder.Configuration["Server"] = service.Address;
         builder.Configuration["KeysFolder"] = Folder["keys"];
+        builder.Configuration["TrainUnasked"] = "true";
         Array.ForEach(Parties(), party => builder.Services.AddDemoFlNode(party.Name, _ => party).Bind(builder.Configuration));
         using var nodes = builder.Build();
         await nodes.StartAsync(InTime);
@@ -181,7 +182,7 @@ public sealed class ServiceTests : FolderTests
             string url = $"http://127.0.0.1:{port}";
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(InTime);
             using var host = await Guide.HostAsync(
-                [$"Server:Port={port}", $"Node:Server={url}", "Logging:LogLevel:Default=None"],
+                [$"Server:Port={port}", $"Node:Server={url}", "Node:TrainUnasked=true", "Logging:LogLevel:Default=None"],
                 Parties()[0]
             );
             var joined = Task.WhenAll(Parties()[1..].Select(party => Guide.JoinAsync(party, url, stop.Token)));

@@ -45,7 +45,8 @@ class SharedService(Service):
         policy = Path(f"{name}.yaml")
         policy.write_text("by-site: true\n")
         node = demofl.join(
-            self.address, data, name=name, keys=name, policy=policy, stay=True, wait=False, ignore_warnings=_OF_THE_SETUP, **options)
+            self.address, data, name=name, keys=name, policy=policy, stay=True, train_unasked=True, wait=False,
+            ignore_warnings=_OF_THE_SETUP, **options)
         return stack.enter_context(node)
 
     def approved_project(self, names: List[str], **terms: Any) -> demofl.Project:

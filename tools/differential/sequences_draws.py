@@ -65,7 +65,8 @@ def _federation(setup):
     with Service() as service:
         service.start_server()
         for party in PARTIES:
-            service.enter_context(demofl.join(service.address, trainer_of(setup, party), name=f"site-{party}", stay=True, wait=False))
+            node = demofl.join(service.address, trainer_of(setup, party), name=f"site-{party}", stay=True, train_unasked=True, wait=False)
+            service.enter_context(node)
         yield service.analyst
 
 

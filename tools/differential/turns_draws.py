@@ -126,7 +126,8 @@ def _train_earlier_model():
 def _join_trainers(service, kind, seed):
     setup = Setup(kind, seed, local=kind in (*MODULES, "flower", "custom"))
     for party in PARTIES:
-        service.enter_context(demofl.join(service.address, trainer_of(setup, party), name=f"site-{party}", stay=True, wait=False))
+        node = demofl.join(service.address, trainer_of(setup, party), name=f"site-{party}", stay=True, train_unasked=True, wait=False)
+        service.enter_context(node)
     return [{**keys_of(setup, LR * job), "start": start_of(setup._replace(start=job)), "rounds": 20, "parties": 3} for job in (1, 2, 3)]
 
 

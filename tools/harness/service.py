@@ -98,12 +98,13 @@ class Service(contextlib.ExitStack):
         return self.enter_context(Link(self.port))
 
     def start_node(self, name: str, *options: str, link: Link | None = None, keys: str = "") -> Process:
-        """A node that stays. ``keys`` is the folder of its keys and logs, if that does not have its name."""
+        """A node that stays and trains unasked. ``keys`` is the folder of its keys and logs, if that does not have its name."""
         keys = keys or name
         if self._trust:
             self.run("keys", "node", f"--name={name}", f"--out={keys}", "--ca=ca")
         connection = self._connection(link.address if link else self.address)
-        return self._start_role(name, "node", *connection, f"--name={name}", f"--keys={keys}", "--stay", *self._trust, *options)
+        stays = ("--stay", "--train-unasked")
+        return self._start_role(name, "node", *connection, f"--name={name}", f"--keys={keys}", *stays, *self._trust, *options)
 
     def start(self, name: str, words: Sequence[str | Path], **variables: str) -> Process:
         """Starts any program, such as a trainer, with further environment variables."""

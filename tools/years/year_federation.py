@@ -144,7 +144,7 @@ class Federation(contextlib.ExitStack):
             self.installed_kits[name].append((self.copy(kit), self.model.roster_version, self.model.expiry.get(name, 0)))
 
     def node_command(self, folder, port):
-        return "node", "--config", folder / "node.yaml", f"--data={DATA}", "--threads=1", f"--metrics-port={port}"
+        return "node", "--config", folder / "node.yaml", f"--data={DATA}", "--threads=1", "--train-unasked", f"--metrics-port={port}"
 
     def start(self, *names, server_options=()):
         for name in names:

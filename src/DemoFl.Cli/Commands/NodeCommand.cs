@@ -44,7 +44,11 @@ internal sealed class NodeCommand
         Description = "Keep no disclosure log of answers and participants next to the dataset. Use only if one person owns all parties' data.",
     };
 
-    private readonly Option<bool> _stay = new("--stay") { Description = "Keep running after a run ends and join the server's next run, until stopped." };
+    private readonly Option<bool> _stay = new("--stay")
+    {
+        Description = "Keep running after a run ends and join the server's next run, until stopped. Training then waits for your approval.",
+    };
+
     private readonly Option<bool> _keepTrying = new("--keep-trying")
     {
         Description = "Wait for an unreachable server without a time limit, as --stay does. Otherwise the node exits after 60 s, or 15 min "
@@ -98,6 +102,12 @@ internal sealed class NodeCommand
         Description = "Join a job only after its approval with `demofl approve`.",
     };
 
+    private readonly Option<bool> _trainUnasked = new("--train-unasked")
+    {
+        Description = "With --stay, train and evaluate for any job of the server without its approval. A job that could expose a person "
+            + "or a site still waits for you, and --require-approval overrides this.",
+    };
+
     private readonly Option<bool> _approveRoster = new(Flags.ApproveRoster)
     {
         Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
@@ -136,6 +146,7 @@ internal sealed class NodeCommand
             _servers, _proxy, _name, _count, _keys, _tlsAuthority, _token, _allowPlain, _allow, _minLeaders, _minKMin, _minRows, _noBook, _stay, _keepTrying,
             _insecure, _metrics, _json, _level, _exitWithInput, _serverFromInput,
             _noData, _dataset, _listDataset, _requireApproval, _approveRoster, _keepModel, _withText, _repeatable, _dither, _beside,
+            _trainUnasked,
         };
         command.Options.Insert(0, new ConfigOption());
         _data.AddTo(command);
@@ -208,7 +219,7 @@ internal sealed class NodeCommand
             Stays = parsed.GetValue(_stay), RequiresApproval = parsed.GetValue(_requireApproval), KeepsModels = parsed.GetValue(_keepModel),
             KeepsTrying = parsed.GetValue(_keepTrying), Clock = CommandContext.Current.Clock, Dither = parsed.GetValue(_dither),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(_repeatable),
-            OpenPage = _page.Read(parsed),
+            OpenPage = _page.Read(parsed), TrainsUnasked = parsed.GetValue(_trainUnasked),
             Started = () =>
             {
                 TrustWarning.Write(trust);

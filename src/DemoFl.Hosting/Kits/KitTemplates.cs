@@ -36,7 +36,8 @@ internal static class KitTemplates
             tls-ca: ca.crt
             stay: true
             # page: 7080               # the owner's page; `demofl node steward NAME --config node.yaml` makes a sign-in key
-            # require-approval: true   # join a job only after `demofl approve`
+            # train-unasked: true      # train for any job of the server, without `demofl approve`
+            # require-approval: true   # ask also about the tasks that the policy allows
             # approve-roster: true     # trust new members only after `demofl approve`
             # proxy: http://proxy.example:3128
 

@@ -75,6 +75,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
             Allowed = OwnerSettings.KnownTasks([.. options.Allow]),
             MinRows = OptionValues.InRange("--min-rows", options.MinRows, 1, int.MaxValue),
             RequiresApproval = options.RequireApproval,
+            TrainsUnasked = options.TrainUnasked,
             KeepsModels = options.KeepModel ?? !call.IsService,
             Stays = call.IsService,
             KeepsTrying = keepsTrying,

@@ -47,6 +47,9 @@ public sealed class JoinOptions
     /// <summary>Joins a job only after its approval with <c>demofl approve</c>.</summary>
     public bool RequireApproval { get; set; }
 
+    /// <summary>Lets a hosted node train and evaluate for any job without its approval. A finding still waits for the owner.</summary>
+    public bool TrainUnasked { get; set; }
+
     /// <summary>Trusts the new members of a signed roster only after their approval.</summary>
     public bool ApproveRoster { get; set; }
 

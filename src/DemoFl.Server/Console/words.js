@@ -124,7 +124,7 @@ function betweenJobs({ jobs, takesJobs, servers, busy }) {
   }
   return next
     ? [`Job ${next.number} begins`, 'The server is loading the job’s data. Nodes join when it is ready.']
-    : ['Waiting for a job', 'Submit one with “demofl job submit”. Nodes that were started with --stay take part in it.']
+    : ['Waiting for a job', 'Submit one with “demofl job submit”. Nodes with --stay take part once their owners agree.']
 }
 
 function titleOf(run, task) {

@@ -253,6 +253,11 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
 
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
+        if (job.Declaration.IsAllowedByDefault && host.AsksBeforeTraining && !isAllowed)
+        {
+            return true;
+        }
+
         bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
         return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
     }

@@ -126,6 +126,12 @@ internal static class JobRequests
                 "The answers are totals over all sites. Your node tests them first, and asks you again if they set apart a few persons.",
                 IfPermitted
             ),
+            { TrainsWeights: true } => new(
+                Risk.Medium,
+                "The server sees exact totals over all sites. Any model without noise can reveal something about a person, "
+                    + "such as whether it was trained on her.",
+                "Approve if you trust the recipients, or deny and ask for differential privacy."
+            ),
             _ => new(
                 Risk.Medium,
                 "Your part is hidden in totals over all sites, but these have no noise. A rare category, or a comparison with other jobs, "

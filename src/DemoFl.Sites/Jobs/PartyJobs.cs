@@ -28,7 +28,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
     public bool HasNamedDatasets => host.Data.Specs.Keys.Any(name => name != DataSettings.Unnamed);
 
-    public bool ApprovesJobs => host.RequiresApproval;
+    public bool ApprovesJobs => host.RequiresApproval || host.AsksBeforeTraining;
 
     public bool KeepsModels => host.KeepsModels;
 
@@ -114,7 +114,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         {
             bool hasEpsilon = offer.Terms.Noise is not null;
             host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon);
-            if (offer.Declaration.TrainsWeights && offer.Terms.Table is not null && !hasEpsilon)
+            if (offer.Declaration.TrainsWeights && offer.Terms.Table is not null && !hasEpsilon && !host.AsksBeforeTraining)
             {
                 host.Notices?.AtExactTraining(offer.Dataset);
             }

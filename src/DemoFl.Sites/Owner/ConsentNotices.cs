@@ -91,7 +91,7 @@ internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList
 
     /// <summary>Reviews training on a table without an epsilon.</summary>
     public void AtExactTraining(string? dataset) =>
-        TellOfExactTraining(dataset, "To decide on each job, pass --require-approval; to accept them all, pass --allow training.");
+        TellOfExactTraining(dataset, "To read and decide each job first, pass --require-approval.");
 
     /// <summary>Reviews an institution's job. Its owner has started it, so training after a job with an epsilon is not refused.</summary>
     public void AtOwnJob(JobValues job, bool hasTable)

@@ -202,6 +202,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         var host = new NodeHost([_server.Address], name, owner, data, trust, this)
         {
             Stays = true,
+            TrainsUnasked = true,
             Floors = new() { AllowPlain = true },
             Allowed = ["statistics", "table-one", "functions"],
             Messages = TextWriter.Null,

@@ -89,6 +89,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
             var host = new NodeHost([listener.Address], name, owner, data, new FirstUseTrust(), this)
             {
                 Stays = true,
+                TrainsUnasked = true,
                 KeepsModels = true,
                 KeepsBook = false,
                 Allowed = ["trees"],

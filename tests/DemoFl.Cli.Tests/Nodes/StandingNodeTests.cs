@@ -174,6 +174,23 @@ public sealed class StandingNodeTests : FolderTests
     }
 
     [Fact]
+    public async Task Training_AtANodeThatStays_WaitsForItsOwnerUnlessSheHasGivenAStandingGrant()
+    {
+        await using var federation = await StartAsync();
+        _ = federation.Start("alice", host => host with { KeepsBook = true, TrainsUnasked = false });
+        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { KeepsBook = true }));
+
+        var job = federation.RunAsync(1, Trial);
+        await federation.HoldAsync(1, HoldKind.Approval);
+        var request = Assert.Single(await ApproveAsync());
+        await ApproveAsync(request.Text("id"));
+
+        Assert.NotNull(await job);
+        Assert.Equal("alice", request.Text("node"));
+        Assert.Contains("Any model without noise can reveal", $"{request["summary"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Request_OfAQueuedJob_IsNoWarningAtTheServer()
     {
         using var log = new LogBook(LogLevel.Information);

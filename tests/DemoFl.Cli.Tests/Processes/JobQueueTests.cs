@@ -296,7 +296,7 @@ public sealed class JobQueueTests : IDisposable
             $"{name}.csv",
             "x,ill\n" + string.Concat(Enumerable.Range(-50, 100).Select(x => $"{x}e-2,{(x > 0 ? "yes" : "no")}\n"))
         );
-        string line = $"node --json --stay --allow histogram --name {name} --server {_servers} --data";
+        string line = $"node --json --stay --train-unasked --allow histogram --name {name} --server {_servers} --data";
         return [.. line.Split(' '), table, "--keys", _folder["keys"], .. more];
     }
 

@@ -10,7 +10,7 @@ public sealed class JobServiceTests : FolderTests
         var listening = await server.EventAsync("listening");
         string address = listening.Text("address");
         var nodes = new[] { "alice", "bob", "carol" }.Select((name, i) => Demofl.Start(
-            "node --json --stay", "--server", address, "--name", name, "--keys", Folder["keys"], "--data", Small.Data, "--parts", "3", "--index", $"{i}")).ToArray();
+            "node --json --stay --train-unasked", "--server", address, "--name", name, "--keys", Folder["keys"], "--data", Small.Data, "--parts", "3", "--index", $"{i}")).ToArray();
         try
         {
             await JobAsync(address, "submit", ["--name", "first", .. Small.Job("rounds=12")]);

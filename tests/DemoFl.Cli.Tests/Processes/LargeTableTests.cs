@@ -21,7 +21,7 @@ public sealed class LargeTableTests : FolderTests
         using var server = Demofl.Start("server --service --json --port 0 --admin-token-file", token, "--folder", Folder["hub"]);
         string address = (await server.EventAsync("listening")).Text("address");
         string[] access = ["--server", address, "--token-file", token];
-        string node = $"node --server {address} --stay --name";
+        string node = $"node --server {address} --stay --train-unasked --name";
         using var north = Demofl.Start($"{node} north --keys", Folder["north"], "--data", WriteTable("north.csv", rows: 200));
         using var east = Demofl.Start($"{node} east --keys", Folder["east"], "--data", WriteTable("east.csv", rows: 200));
         using var south = Demofl.StartProcess(LittleMemory, $"{node} south --keys", Folder["south"], "--data", large);

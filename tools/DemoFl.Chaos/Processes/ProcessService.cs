@@ -59,6 +59,7 @@ internal sealed class ProcessService(Workshop workshop, FederationPlan plan) : P
             [
                 "node",
                 "--stay",
+                "--train-unasked",
                 "--dither=none",
                 "--server",
                 server,

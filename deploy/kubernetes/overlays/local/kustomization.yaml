@@ -15,6 +15,7 @@ patches:
     patch: |-
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --insecure }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --data=generated }
+      - { op: add, path: /spec/template/spec/containers/0/args/-, value: --train-unasked }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --parts=5 }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --index=$(POD_INDEX) }
   - patch: |-

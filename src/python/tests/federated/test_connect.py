@@ -49,7 +49,7 @@ def test_owners_join_and_an_analyst_runs_jobs(server, capsys):
             table.to_csv(f"{name}.csv", index=False)
             nodes.enter_context(demofl.join(
                 server, Stepper("abd".index(name)), name=name, datasets={"trial": f"{name}.csv"}, list_dataset=["trial"], allow=["trees"],
-                stay=True, wait=False))
+                stay=True, train_unasked=True, wait=False))
         again = job.retry()
         own = Stepper(2)
 

@@ -71,7 +71,7 @@ def test_nodes_that_stay_continue_local_tensors_only_from_their_result(server): 
     trainers = [Personal(site) for site in range(3)]
     with contextlib.ExitStack() as nodes:
         for site, trainer in enumerate(trainers):
-            nodes.enter_context(demofl.join(server, trainer, name=f"site-{site}", stay=True, wait=False))
+            nodes.enter_context(demofl.join(server, trainer, name=f"site-{site}", stay=True, train_unasked=True, wait=False))
         first, second = (service.run(start=Personal(0), parties=3, rounds=rounds, **SETTINGS) for rounds in (2, 1))
         third = service.run(start=first.model_path, model="external", parties=3, rounds=1, **SETTINGS)
     assert_is_after(1, second.model)

@@ -20,7 +20,8 @@ def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys
     with contextlib.ExitStack() as stack:
         release = threading.Event()
         for name in "abc":
-            stack.enter_context(demofl.join(server, Stepper(0, lambda plan: release.wait()), name=name, stay=True, wait=False))
+            trainer = Stepper(0, lambda plan: release.wait())
+            stack.enter_context(demofl.join(server, trainer, name=name, stay=True, train_unasked=True, wait=False))
         stack.callback(release.set)
         with pytest.raises(demofl.Error, match="Job 1 cannot begin: every site refuses the job; a, b, c .*no dataset 'other'"):
             service.run(start=Stepper(0), dataset="other", progress=False, timeout=60)

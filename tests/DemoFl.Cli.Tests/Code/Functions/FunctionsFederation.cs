@@ -95,6 +95,7 @@ internal sealed class FunctionsFederation : INodeObserver, IAsyncDisposable
             Hosts[name] = new NodeHost([_server.Address], name, owner, data, new FirstUseTrust(), this)
             {
                 Stays = true,
+                TrainsUnasked = true,
                 Allowed = ["functions"],
                 Messages = TextWriter.Null,
                 OwnFunctions = functions is null ? null : table => new Own(table, functions),

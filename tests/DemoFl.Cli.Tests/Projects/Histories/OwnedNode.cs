@@ -57,6 +57,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         var host = new NodeHost([], Name, _owner, data, trust, this)
         {
             Stays = true,
+            TrainsUnasked = true,
             RequiresApproval = !proposal.Has(Trait.Audited),
             Allowed = proposal.Has(Trait.Audited) ? ["table-one", "survival", "statistics"] : [],
             Floors = new() { MinKMin = 2, MinLeaders = 2 },

@@ -132,7 +132,7 @@ internal sealed class QueueSuite : ISuite
         foreach (int i in Three)
         {
             string[] own = ["--name", $"n{i}", "--keys", $"{folder}/node{i}", "--data", $"{folder}/{i}.csv"];
-            _ = Start(["node", "--stay", "--allow", "histogram", "--server", servers, .. own]);
+            _ = Start(["node", "--stay", "--train-unasked", "--allow", "histogram", "--server", servers, .. own]);
         }
 
         return ["--server", servers, "--token-file", $"{folder}/token"];
