@@ -23,7 +23,9 @@ install_kit() (
   kubectl label namespace "$1" pod-security.kubernetes.io/enforce=restricted
   cd "$1"
   export CHART=$root/deploy/kubernetes IMAGE=demofl:$version HELM_VALUES=$root/scripts/deployment/emulation.yaml
-  manual 'helm install' | sed -e "s/north/$1/g" -e 's/^helm install/& -f "$HELM_VALUES"/' -e "${2:+/node.yaml/c $2}" | bash -ex
+  consent='/kit install/a [ ! -e node.yaml ] || sed -i "s/^# train-unasked/train-unasked/" node.yaml'
+  manual 'helm install' | sed -e "s/north/$1/g" -e 's/^helm install/& -f "$HELM_VALUES"/' -e "${2:+/node.yaml/c $2}" |
+    sed "$consent" | bash -ex
 )
 
 install_server() { install_kit "$1" "--set-file config=server.yaml,certificate=$1-tls.crt ${2:-}"; }

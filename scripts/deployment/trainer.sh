@@ -37,7 +37,7 @@ trainer_job() {
   start_site east --data $data
   start_site south --data $data
   demofl kit install clinic/clinic.kit --folder clinic
-  sed -i -e 's/^data:.*/trainer: unix:trainer.sock/' -e 's/^# train-unasked/train-unasked/' clinic/node.yaml
+  sed -i 's/^data:.*/trainer: unix:trainer.sock/' clinic/node.yaml
   manual my-trainer >clinic/values.yaml
   install_kit clinic '--set-file config=node.yaml,policy=policy.yaml -f values.yaml'
   rolled_out clinic

@@ -147,16 +147,6 @@ public sealed class WholeRequestTests : FolderTests
     }
 
     [Fact]
-    public async Task Deny_NumberOfAWithdrawnJob_DoesNotFallOnItsCode()
-    {
-        FileJobWithCode(Risk.Medium, SandboxKind.Bubblewrap);
-        await ShowAsync(1);
-        Node.Close((_, _) => true);
-
-        await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, "No job waits for request 1");
-    }
-
-    [Fact]
     public async Task Approve_RequestWhoseCodeIsDenied_ApprovesNothing()
     {
         var code = FileJobWithCode();
@@ -183,13 +173,13 @@ public sealed class WholeRequestTests : FolderTests
     }
 
     [Fact]
-    public async Task Deny_NumberOfAJobThatHasEnded_LeavesItsColumnOfPersonsOpen()
+    public async Task Deny_NumberOfAJobThatHasEnded_FallsNeitherOnItsCodeNorOnItsColumnOfPersons()
     {
         FileJobWithCode();
         await ShowAsync(1);
         Node.Close((_, _) => true);
 
-        await ApproveAsync("1", "--deny");
+        await ApproveCommand.Create().RefusesAsync(["1", "--deny", "--state", Folder.Path], ExitCode.Usage, "No job waits for request 1");
 
         Assert.Equal(RequestState.Pending, DemoFl.Consent.Gate.LastDecision(_source.Place, Person.Id)!.State);
     }
@@ -207,6 +197,24 @@ public sealed class WholeRequestTests : FolderTests
         await ApproveAsync("2");
 
         Assert.Equal(["ana"], OwnedProject.Find(_source.Place, second.Id)!.Scope.Analysts);
+    }
+
+    [Fact]
+    public void Propose_EndlessVersionsOfANarrowedProject_KeepsHerOwnAndTheNewest()
+    {
+        var scope = new ProjectScope(["ana", "ben"], [ProjectWork.Training], [], new DateOnly(2999, 12, 31), Risk.Low, false, new());
+        var terms = new ProjectTerms("trial", "", ["a", "b", "c"], MinSites: 3, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
+        DemoFl.Consent.Gate.Silent.Decide(OfTable(terms.Request));
+        OwnedProject.Find(_source.Place, terms.Request.Id)!.Narrow(scope with { Analysts = ["ana"] });
+
+        for (int version = 0; version < 102; version++)
+        {
+            DemoFl.Consent.Gate.Silent.Decide(OfTable((terms with { Purpose = $"{version}" }).Request));
+        }
+
+        var kept = OwnedProject.VersionsOf(_source.Place, "trial");
+        Assert.Equal((101, terms.Request.Id), (kept.Length, kept[0].Id));
+        Assert.All(kept, version => Assert.Equal(["ana"], version.Scope.Analysts));
     }
 
     private static Ask PlanWith(RequestFinding worst) =>
