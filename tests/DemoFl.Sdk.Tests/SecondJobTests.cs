@@ -22,8 +22,7 @@ public sealed class SecondJobTests : FolderTests
         unrelated.Start = new() { ["w"] = [5, 5] };
 
         await RunAsync(service, JobOf(1), Four);
-        Assert.Contains("a node reports", Assert.Single((await RunAsync(service, unrelated, Three)).Warnings), StringComparison.Ordinal);
-        await log.Lines.WhenAsync<LogLine>(line => line.Text.Contains("ada: the sites of run", StringComparison.Ordinal));
+        Assert.DoesNotContain((await ApprovedAsync(service, unrelated, Three)).Diagnostics, d => d.Is(TrainingCodes.JobsExposeSite));
 
         // Without the report, as after a crash, the journal has the first job's sites.
         File.Delete(Folder["server", "jobs", "0001", "report.json"]);
@@ -34,33 +33,15 @@ public sealed class SecondJobTests : FolderTests
         Assert.Contains("dan: ", told.Text, StringComparison.Ordinal);
 
         var newcomer = Federation.JoinAsync(new Party("eve", (weights, plan) => Step(weights, plan, 2)), service.Joining, null, InTime);
-        await RunAsync(service, unrelated, Three + ",eve");
+        await ApprovedAsync(service, unrelated, Three + ",eve");
         Assert.Contains((await newcomer).Diagnostics, found => found.Is(TrainingCodes.ExposedByJobs));
         await nodes.StopAsync();
     }
 
-    [Fact]
-    public async Task NewSite_FailsInItsFirstJob_TheAnalystIsStillWarned()
-    {
-        await using var service = await Service.StartAsync(Folder);
-        using var log = new LogBook(LogLevel.Warning);
-        using var nodes = await StartAsync(service, log, name => new Party(name, (weights, plan) => Train(name, weights, plan)));
-        await RunAsync(service, JobOf(1), Three);
-
-        var second = await RunAsync(service, JobOf(1), Four);
-
-        // The nodes now know this set, and will not warn of it again.
-        Assert.Equal("dan", Assert.Single(second.Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite)).Subject);
-        await nodes.StopAsync();
-
-        static RoundSummary Train(string name, ModelWeights weights, RoundPlan plan) =>
-            name == "dan" ? throw new InvalidOperationException("no disk") : Step(weights, plan, 2);
-    }
-
     [Theory]
     [InlineData("all", "those of job 1 only by dan", "a site (key")]
-    [InlineData("author", "together with a private job, the result can reveal a site's own part. Ask", "the sites that are in only one")]
-    public async Task ExactFit_IsRefusedByTheService_AndWithContinueByTheOwners(string readers, string byService, string byOwners)
+    [InlineData("author", "together with a private job, the result can reveal a site's own part", "the sites that are in only one")]
+    public async Task ExactFit_WaitsForTheOwners_AndThenTheServiceWarns(string readers, string byService, string byOwners)
     {
         await using var service = await Service.StartAsync(Folder);
         using var log = new LogBook(LogLevel.Information);
@@ -75,69 +56,41 @@ public sealed class SecondJobTests : FolderTests
         Assert.Equal(readers == "author", areOwnersTold);
         fit["readers"] = "all";
         fit["seed"] = 2;
-        await FailureAsync(RunAsync(service, fit, Three), byService);
-        fit["on-party-lost"] = "continue";
-        await FailureAsync(RunAsync(service, fit, Three), $"training reveals the totals of {byOwners}");
-        fit["on-party-lost"] = "wait";
+        var second = await ApprovedAsync(service, fit, Three);
+
+        Assert.Contains($"training reveals the totals of {byOwners}", File.ReadAllText(Requests()[0]), StringComparison.Ordinal);
+        Assert.Contains(second.Warnings, warning => warning.Contains(byService, StringComparison.Ordinal));
         Assert.Empty((await RunAsync(service, fit, Four)).Warnings);
         await nodes.StopAsync();
     }
 
-    [Fact]
-    public async Task Solver_OnceTheChangeIsAccepted_MayWaitAgain()
+    [Theory]
+    [InlineData("fixed-parties: false")]
+    [InlineData("fixed-parties: true")]
+    public async Task ASiteIsAdmitted_WaitsForTheOtherOwnersOnce(string rule)
     {
         await using var service = await Service.StartAsync(Folder);
         using var log = new LogBook(LogLevel.Warning);
-        using var nodes = await StartAsync(service, log, name => new Party(name, (weights, plan) => Step(weights, plan, 2)));
-        var metadata = new Dictionary<string, string> { ["buffers"] = """["w"]""" };
-        Safetensors.Write(Folder["start"], new ParameterLayout([new TensorShape("w", [2])]), new float[2], metadata);
-        var fit = JobOf(1);
-        fit.Start = null;
-        fit["start"] = Folder["start"];
-        fit["model"] = "external";
-        fit["evaluate"] = false;
-
-        await RunAsync(service, fit, Four);
-        await FailureAsync(RunAsync(service, fit, Three), "only by dan");
-        fit["on-party-lost"] = "continue";
-        Assert.Equal(
-            "dan",
-            Assert.Single((await RunAsync(service, fit, Three)).Diagnostics, d => d.Is(TrainingCodes.JobsExposeSite)).Subject
-        );
-        fit["on-party-lost"] = "wait";
-
-        Assert.DoesNotContain((await RunAsync(service, fit, Three)).Diagnostics, found => found.Is(TrainingCodes.JobsExposeSite));
-        Assert.DoesNotContain("Closing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
-        await nodes.StopAsync();
-    }
-
-    [Fact]
-    public async Task FixedParties_ASiteIsAdmitted_AsksTheOtherOwnersOnce()
-    {
-        await using var service = await Service.StartAsync(Folder);
-        using var log = new LogBook(LogLevel.Warning);
-        string policy = Folder.Write("policy.yaml", "fixed-parties: true");
+        string policy = Folder.Write("policy.yaml", rule);
         using var nodes = await StartAsync(service, log, name => new Party(name, (weights, plan) => Step(weights, plan, 2)), policy);
         var job = JobOf(1);
         job["on-party-lost"] = "wait";
         await RunAsync(service, job, Three);
 
-        await FailureAsync(RunAsync(service, job, Four), "ada, bob, cyd refused: with an earlier job, training reveals the totals of");
-        Assert.DoesNotContain("Closing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
-        string[] requests = Requests();
-        Array.ForEach(requests, Approve);
-        await RunAsync(service, job, Four);
+        int second = await SubmitAsync(service, job, Four);
+        string[] requests = await PendingAsync(3);
 
+        Assert.DoesNotContain("Closing", File.ReadAllText(Folder["server", "jobs", "0002", "events.jsonl"]), StringComparison.Ordinal);
+        Array.ForEach(requests, Approve);
+        await ResultAsync(service, second);
         Assert.Empty((await RunAsync(service, job, Four)).Warnings);
         Assert.Empty((await RunAsync(service, job, Three)).Warnings);
-        Assert.Equal(3, requests.Length);
         Assert.Equal(requests, Requests());
-        Assert.DoesNotContain(log.Lines.All, line => line.Text.Contains("of run", StringComparison.Ordinal));
         await nodes.StopAsync();
     }
 
     [Fact]
-    public async Task Strict_OneOwnerHasNotApprovedANewSite_TheOthersAreNotAskedAgain()
+    public async Task Strict_OneOwnerDeniesANewSite_TheOthersAreNotAskedAgain()
     {
         await using var service = await Service.StartAsync(Folder);
         using var log = new LogBook(LogLevel.Warning);
@@ -145,11 +98,12 @@ public sealed class SecondJobTests : FolderTests
         var job = TableJob("sgd");
         job["on-party-lost"] = "wait";
         await RunAsync(service, job, Three);
-        await FailureAsync(RunAsync(service, job, Four), "ada, bob, cyd refused");
-        string[] requests = Requests();
+        int second = await SubmitAsync(service, job, Four);
+        string[] requests = await PendingAsync(3);
         Array.ForEach(requests[1..], Approve);
+        Decide(requests[0], "Denied");
 
-        await FailureAsync(RunAsync(service, job, Four), "refused: with an earlier job");
+        await FailureAsync(ResultAsync(service, second), "Its owner has denied that");
 
         Assert.Equal(requests, Requests());
         await nodes.StopAsync();
@@ -174,15 +128,15 @@ public sealed class SecondJobTests : FolderTests
         var withDropout = await RunAsync(service, other, Four);
 
         Assert.DoesNotContain(sampled.Diagnostics.Concat(withDropout.Diagnostics), found => found.Is(TrainingCodes.JobsExposeSite));
-        Assert.DoesNotContain(log.Lines.All, line => line.Text.Contains("the sites of run", StringComparison.Ordinal));
+        Assert.Empty(Requests());
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         for (var inTime = InTime; Directory.Exists(Folder["server", "jobs", "0001"]); )
         {
             await timer.WaitForNextTickAsync(inTime);
         }
 
-        var fewer = await RunAsync(service, JobOf(1), Three);
-        Assert.Contains("those of job 1 only by dan", Assert.Single(fewer.Warnings), StringComparison.Ordinal);
+        var fewer = await ApprovedAsync(service, JobOf(1), Three);
+        Assert.Contains(fewer.Warnings, warning => warning.Contains("those of job 1 only by dan", StringComparison.Ordinal));
         await nodes.StopAsync();
 
         RoundSummary Train(string name, ModelWeights weights, RoundPlan plan) =>
@@ -276,19 +230,52 @@ public sealed class SecondJobTests : FolderTests
         }
     }
 
-    private static async Task<FederationResult> RunAsync(Service service, JobOptions job, string sites)
+    private static async Task<FederationResult> RunAsync(Service service, JobOptions job, string sites) =>
+        await ResultAsync(service, await SubmitAsync(service, job, sites));
+
+    private static Task<int> SubmitAsync(Service service, JobOptions job, string sites)
     {
         job.Parties = sites.Split(',').Length;
         job["sites"] = sites;
-        int number = await service.Client.SubmitAsync(job);
+        return service.Client.SubmitAsync(job);
+    }
+
+    private static async Task<FederationResult> ResultAsync(Service service, int number)
+    {
         await service.Client.FollowAsync(number, null, InTime);
         return await service.Client.DownloadAsync(number);
     }
 
     private static bool IsOfSeenRows(Diagnostic found) => found.Is(TrainingCodes.EvaluationWithheld) && found.Subject == "seen rows";
 
-    private static void Approve(string request) =>
-        File.WriteAllText(request, File.ReadAllText(request).Replace("Pending", "Approved", StringComparison.Ordinal));
+    private static void Approve(string request) => Decide(request, "Approved");
+
+    private static void Decide(string request, string state)
+    {
+        File.WriteAllText($"{request}.next", File.ReadAllText(request).Replace("Pending", state, StringComparison.Ordinal));
+        File.Move($"{request}.next", request, overwrite: true);
+    }
+
+    /// <summary>Runs a job that waits for this many owners, who approve.</summary>
+    private async Task<FederationResult> ApprovedAsync(Service service, JobOptions job, string sites, int owners = 3)
+    {
+        int number = await SubmitAsync(service, job, sites);
+        Array.ForEach(await PendingAsync(owners), Approve);
+        return await ResultAsync(service, number);
+    }
+
+    private async Task<string[]> PendingAsync(int count)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        for (var inTime = InTime; ; await timer.WaitForNextTickAsync(inTime))
+        {
+            string[] pending = Array.FindAll(Requests(), file => File.ReadAllText(file).Contains("Pending", StringComparison.Ordinal));
+            if (pending.Length == count)
+            {
+                return pending;
+            }
+        }
+    }
 
     private string[] Requests()
     {

@@ -406,6 +406,12 @@ internal sealed class CoordinatorRound
             return;
         }
 
+        if (FinalRefusals.Any(refusal => refusal.Cause == DeclineCause.ChangedSites))
+        {
+            Abort("a sum without the parties that object to the job's sites would have yet another set");
+            return;
+        }
+
         // A party may have uploaded and joined again before a leader heard of the round.
         if (Spec.Path == ReleasePath.Immediate && _leaders!.Seats.Any(seat => _unlocked[seat.Holder] != uploaded.Digest))
         {

@@ -1,11 +1,13 @@
 """A service says why a job does not begin."""
 
+import concurrent.futures
 import contextlib
 import threading
 
 import pytest
 
 import demofl
+from demofl._command.program import ask
 from parties import Stepper, leaves_nothing, patient_jobs  # noqa: F401
 from test_connect import server  # noqa: F401
 
@@ -13,6 +15,16 @@ from test_connect import server  # noqa: F401
 def await_reason(job, words):
     with contextlib.closing(job.events(60)) as events:
         return next(event["reason"] for event in events if event["event"] == "waiting" and words in event["reason"])
+
+
+def approve(count):
+    """Approves the requests of this many nodes, once they all wait."""
+    pending = []
+    while len(pending) < count:
+        listed, = ask("approve", "--wait=60s", "--keys=keys")
+        pending = [request for request in listed["requests"] if request["state"] == "pending"]
+    for request in pending:
+        ask("approve", str(request["number"]), "--keys=keys")
 
 
 def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys, monkeypatch):  # noqa: F811
@@ -36,12 +48,14 @@ def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys
         assert await_reason(last, "job 3") == "queued behind job 3" == last.info()["waiting"]
         release.set()
         service.job(3).wait(timeout=60)
+        owners = stack.enter_context(concurrent.futures.ThreadPoolExecutor()).submit(approve, 3)
         with pytest.warns(demofl.RunWarning, match="keep_model=True") as caught, pytest.raises(demofl.FailedOnWarning) as failed:
             demofl.join(server, Stepper(0), name="d", fail_on_warning=True)
+        owners.result()
         assert [found.code for found in failed.value.diagnostics] == ["trainer-ignores-key", "exposed-by-jobs", "final-model-not-loaded"]
         assert sum("The job sets lr" in str(warning.message) for warning in caught) == 4  # once for each node
-        result = last.wait(timeout=60, fail_on_warning=True, ignore_warnings=["jobs-expose-site"])
-        assert [(found.code, found.subject) for found in result.diagnostics] == [("jobs-expose-site", "d")]
+        result = last.wait(timeout=60, fail_on_warning=True, ignore_warnings=["jobs-expose-site", "party-dropped"])
+        assert [found.subject for found in result.diagnostics if found.code == "jobs-expose-site"] == ["d"]
         capsys.readouterr()
         monkeypatch.setattr(demofl.remote, "_QUIET_SECONDS", 0)
         with pytest.raises(demofl.Error, match="stopped"):
