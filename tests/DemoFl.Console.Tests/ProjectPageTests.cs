@@ -108,7 +108,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
 
     private async Task AskAndReadTheUseAsync()
     {
-        await SubmitAsync("curves", $"task: survival\nformula: \"Surv(days, died) ~ `{TrialSites.Column}`\"");
+        await SubmitAsync("curves", $"task: survival\nexact-curves: true\nformula: \"Surv(days, died) ~ `{TrialSites.Column}`\"");
         await SaysAsync(JobNamed("curves"), "survival in the project trialdone");
         await SubmitAsync("markers", "task: table-one\ncolumns: [marker]");
         await SaysAsync(JobNamed("markers"), "the project does not have the column 'marker' here");

@@ -82,7 +82,7 @@ internal sealed class DisclosurePreview
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
             .. CloseCohorts(),
-            .. ExactCurves(),
+            .. _questions.SelectMany(question => CurveFindings.Of(question.Name, question.Study, _table, _source)),
             .. FittedModels(),
         ];
 
@@ -102,18 +102,6 @@ internal sealed class DisclosurePreview
                 string[] sources = [$"'{name}'", DisclosureKeys.Source(earlier.Text, isEarlier: true)];
                 string key = DisclosureKeys.CloseCohort(name, earlier.Key);
                 yield return new DisclosureFinding(FindingKind.CloseCohort, sources, [], minRows) { Key = key };
-            }
-        }
-    }
-
-    private IEnumerable<DisclosureFinding> ExactCurves()
-    {
-        foreach (var (name, study) in _questions)
-        {
-            if (study is { Analysis: SurvivalAnalysis, IsStrict: false })
-            {
-                var fields = study.Analysis.Variables.SelectMany(variable => variable.Fields);
-                yield return new DisclosureFinding(FindingKind.ExactCurves, [$"'{name}'"], [.. fields.Select(_table.NameOf)]);
             }
         }
     }

@@ -26,6 +26,8 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
 
     public StepLog Steps => new(source, Earlier);
 
+    public EdgeLog Edges => new(source);
+
     public CountNoise Noise => new(Book.Key);
 
     /// <summary>The answer to a dry run. It carries the log's head, so that a rollback is also found before anybody answers.</summary>

@@ -19,11 +19,12 @@ internal static class ProjectWords
             ? "Code and changed sites still wait for you, but your node cannot notice changed data."
             : "High risks, code, and changed tables or sites still wait for you.";
         string pair = terms.MinSites == TwoSites.Count ? " The other site can compute yours." : "";
+        string curves = scope.ExactCurves ? " Its curves show single persons' times of death or other events." : "";
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
         {
             Answers =
                 $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} in {terms.Name} unasked. "
-                + $"The server's users get totals of {sites} sites.{pair}",
+                + $"The server's users get totals of {sites} sites.{pair}{curves}",
             Also = $"{waiting} You can narrow or end the project at any time.",
         };
         string[] details =
@@ -60,6 +61,11 @@ internal static class ProjectWords
         if (scope.Work.Contains(ProjectWork.Functions))
         {
             yield return $"free numbers and formulas as arguments: {(scope.FreeArguments ? "yes" : "no")}";
+        }
+
+        if (terms.Scope.ExactCurves)
+        {
+            yield return $"survival curves with single events: {(scope.ExactCurves ? "yes" : "no")}";
         }
 
         if (terms.Scope.HasWorkspace)
@@ -149,6 +155,11 @@ internal static class ProjectWords
         {
             yield return "Summaries, tables, models and curves. Your node tests each question on your rows and against earlier answers. "
                 + "Small cells are suppressed in results, but the server sees them in order to do so.";
+            yield return scope.ExactCurves
+                ? "Exact survival curves. A step can be one person, and shows their time, event and group, without name or site. Anyone "
+                    + "who knows one of those can find them. To be asked first, narrow the project to exact-curves=false."
+                : "Survival curves whose steps pool at least min-rows events. The server sees each time in order to pool them, and the "
+                    + "median of a large group is one person's time.";
         }
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Medium)

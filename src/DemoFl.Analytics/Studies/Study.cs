@@ -71,6 +71,9 @@ internal sealed record Study
     /// <summary>Collects the entry that a site writes to its disclosure log before it answers.</summary>
     public LoggedWeights LoggedWeights { get; }
 
+    /// <summary>Collects the edges of curves, which a site logs too.</summary>
+    public CurveEdges CurveEdges { get; } = new();
+
     /// <summary>Collects the definitions that a site needs to compute its answer.</summary>
     public SiteVariables SiteVariables { get; } = new();
 

@@ -20,6 +20,7 @@ namespace DemoFl.Analytics.Studies;
 [JsonSerializable(typeof(SiteChange))]
 [JsonSerializable(typeof(QuestionWeights))]
 [JsonSerializable(typeof(AnsweredStep))]
+[JsonSerializable(typeof(LoggedEdges))]
 [JsonSerializable(typeof(ReadingPins))]
 [JsonSerializable(typeof(PersonFile))]
 internal sealed partial class StudyJson : JsonSerializerContext;

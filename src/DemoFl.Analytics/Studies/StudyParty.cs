@@ -162,7 +162,10 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         // The first round sends zeros.
         if (!isFirst)
         {
-            log.Steps.Enter(order, selection.Query, study);
+            var entry = selection.Query;
+            log.Steps.Enter(order, entry, study);
+            log.Edges.Enter(order, entry, study, log);
+            rows.LoggedEdges = () => log.Edges.EdgesFor(entry, study);
             _release.NotePooled(order);
             _summed = (question, selection.Digest);
         }

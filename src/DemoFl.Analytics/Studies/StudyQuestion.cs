@@ -26,6 +26,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
 
     public string? Competing { get; init; }
 
+    /// <summary>Null for the level's own curves: merged ones at strict, and otherwise exact ones.</summary>
+    public bool? ExactCurves { get; init; }
+
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IndependentRows { get; init; }
 
@@ -65,6 +68,10 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
         }
     }
 
+    /// <summary>Whether it asks for <see cref="PooledCurves"/>.</summary>
+    [JsonIgnore]
+    public bool PoolsSteps => ExactCurves == false && !IsStrict;
+
     /// <summary>The name in round requests.</summary>
     [JsonIgnore]
     public string Subject => SubjectOf(Task, IsStrict);
@@ -93,6 +100,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("times", Times),
             ("hazard-ratio", HazardRatio ? "true" : null),
             ("competing", Competing),
+            ("exact-curves", ExactCurves is { } isExact ? $"{isExact}".ToLowerInvariant() : null),
             ("ph-test", PhTest),
             ("propensity", Propensity),
             ("max-weight", MaxWeight),

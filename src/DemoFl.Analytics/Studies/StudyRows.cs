@@ -108,6 +108,9 @@ internal sealed class StudyRows
     /// <summary>Runs trained models; null if the party has been given none.</summary>
     public ModelRunner? Runner { get; set; }
 
+    /// <summary>Reads the times at which the site's earlier curves have had steps.</summary>
+    public Func<double[]> LoggedEdges { get; set; } = () => [];
+
     private RowExpression? Unit { get; init; }
 
     public double[] this[RowExpression variable]

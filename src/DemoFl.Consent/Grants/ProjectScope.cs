@@ -46,6 +46,10 @@ internal sealed record ProjectScope(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int KeptColumns { get; init; }
 
+    /// <summary>Whether survival curves may show single events unasked.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ExactCurves { get; init; }
+
     /// <summary>Whether the project stores files or columns at the sites.</summary>
     [JsonIgnore]
     public bool HasWorkspace => Workspace > 0 || KeptColumns > 0;
@@ -83,6 +87,7 @@ internal sealed record ProjectScope(
         {
             Workspace = Math.Min(Workspace, other.Workspace),
             KeptColumns = Math.Min(KeptColumns, other.KeptColumns),
+            ExactCurves = ExactCurves && other.ExactCurves,
         };
     }
 
@@ -99,6 +104,7 @@ internal sealed record ProjectScope(
             Limits = ProjectCounts.Combine(Limits, other.Limits, Math.Max),
             Workspace = Math.Max(Workspace, other.Workspace),
             KeptColumns = Math.Max(KeptColumns, other.KeptColumns),
+            ExactCurves = ExactCurves || other.ExactCurves,
         };
 
     /// <summary>This proposal with the restrictions that an owner has put on an earlier one.</summary>
@@ -118,6 +124,7 @@ internal sealed record ProjectScope(
             Limits = lowered,
             Workspace = OwnIfChanged(scope => scope.Workspace),
             KeptColumns = OwnIfChanged(scope => scope.KeptColumns),
+            ExactCurves = OwnIfChanged(scope => scope.ExactCurves),
         };
         return Within(bound);
 

@@ -13,6 +13,7 @@ internal static class OptionalKeys
         ["competing"] = "none",
         ["curves"] = "false",
         ["estimand"] = "ate",
+        ["exact-curves"] = "auto",
         ["hazard-ratio"] = "false",
         ["idle-deadline"] = "8h",
         ["independent-rows"] = "false",

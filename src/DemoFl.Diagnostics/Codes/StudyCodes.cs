@@ -307,9 +307,9 @@ internal static class StudyCodes
     public static readonly DiagnosticCode SurvivalCurveEmpty = new(
         "survival-curve-empty",
         Analyst,
-        "A curve is empty. At level `strict`, no time has enough events of every cause both before and after it. Otherwise too few rows "
-            + "are at risk at the grid's first time.",
-        "Ask in a plan or at level `audited`. There, use fewer groups or a shorter `step`."
+        "A curve is empty. At level `strict` and in pooled curves, no time has enough events both before and after it. Otherwise too few "
+            + "rows are at risk at the grid's first time.",
+        "Ask in a plan or at level `audited`, or set `exact-curves` in a project. There, use fewer groups or a shorter `step`."
     );
 
     public static readonly DiagnosticCode SurvivalCurveTruncated = new(

@@ -101,6 +101,7 @@ internal static class StudyDeclarations
     /// <param name="strictCaveat">The risk that remains at level strict.</param>
     private static Declaration[] AtBothLevels(string subject, string task, string title, string sums, string result, string strictCaveat)
     {
+        const string SingleEvents = "down to single events unless the steps are pooled, as a project's are by default";
         string ofClusters = task is "regression" or "cox" ? "; with clusters, how many sites have a person with very many rows" : "";
         return
         [
@@ -109,7 +110,7 @@ internal static class StudyDeclarations
                 Title = title,
                 Server = $"exact cell sizes, which it does not store, then exact {sums}; also {CommonSums}",
                 Parties = "the same without the cell sizes, but whether a merged category has a frequent part",
-                Result = (task == "survival" ? $"{result}, down to single events" : result) + $"; {Flow}",
+                Result = (task == "survival" ? $"{result}, {SingleEvents}" : result) + $"; {Flow}",
                 Caveat = AnalyticsDeclarations.Differencing,
             },
             new($"{subject}-strict", task, Protection.Strict)

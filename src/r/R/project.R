@@ -108,7 +108,8 @@ new_project <- function(json) {
     name = json[["name"]], number = json[["number"]], id = json[["id"]], author = json[["author"]], purpose = json[["purpose"]],
     analysts = as.character(json[["analysts"]]), work = as.character(json[["work"]]), ends = as.Date(json[["ends"]]),
     dataset = json[["dataset"]], where = json[["where"]], min_sites = json[["minSites"]], leaders = json[["leaders"]],
-    risk = json[["risk"]], free_arguments = json[["freeArguments"]], limits = limits_of(json[["limits"]]),
+    risk = json[["risk"]], free_arguments = json[["freeArguments"]], exact_curves = isTRUE(json[["exactCurves"]]),
+    limits = limits_of(json[["limits"]]),
     schema = json[["schema"]], columns = project_columns(json), sites = project_sites(json[["standing"]])
   )
   structure(project, class = "demofl_project")

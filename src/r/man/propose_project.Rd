@@ -48,7 +48,8 @@ The limits are \code{NA} unless the site has approved.}
 \item{schema}{The schema as a list, which \code{\link{rehearse}} also takes, or \code{NULL}.}
 \item{name, number, id, author}{Its name, the number of the job that has proposed it, the owners' ID of its request, and who has proposed
 it.}
-\item{purpose, analysts, work, ends, dataset, where, min_sites, leaders, risk, free_arguments, limits}{The terms as they were proposed.}
+\item{purpose, analysts, work, ends, dataset, where, min_sites, leaders, risk, free_arguments, exact_curves, limits}{The terms as they
+were proposed.}
 }
 \examples{
 \dontrun{

@@ -11,7 +11,7 @@ public sealed class LastingDecisionTests
 {
     private static readonly string[] Ages = ["task=table-one", "columns=age"];
     private static readonly string[] Doses = ["task=table-one", "columns=dose"];
-    private static readonly string[] Curves = ["task=survival", "formula=Surv(age, died) ~ 1"];
+    private static readonly string[] Curves = ["task=survival", "formula=Surv(age, died) ~ 1", "exact-curves=true"];
 
     [Fact]
     public async Task Project_ProposedAgainAndApproved_KeepsHerNarrowingAndHerDenial()

@@ -176,6 +176,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["TimeGrid"] = ("survival", "cell sizes"),
             ["MergedEdges"] = ("survival", "cell sizes"),
             ["ExitCounts"] = ("survival", "events and censored rows"),
+            ["PooledCurves"] = ("survival", "events and censored rows"),
             ["CoxAnalysis"] = ("cox", "strata"),
             ["SiteStrata"] = ("glm cox", "strata"),
             ["Heterogeneity"] = ("glm cox", "heterogeneity"),

@@ -21,11 +21,11 @@ internal sealed class ProjectSites
     private readonly OwnerTableSource[] _tables;
     private RunId _run;
 
-    public ProjectSites(TemporaryFolder folder, Hospitals hospitals, Risk risk)
+    public ProjectSites(TemporaryFolder folder, Hospitals hospitals, Risk risk, params string[] terms)
     {
         _folder = folder;
         _hospitals = hospitals;
-        _terms = TermsOf(folder, risk);
+        _terms = TermsOf(folder, risk, terms);
         _tables = [.. Names.Select((_, site) => hospitals.SourceOf(site))];
         folder.Write("project.json", _terms.Text);
         var schema = ProjectRows.SchemaOf(_terms.Schema!);
@@ -38,7 +38,7 @@ internal sealed class ProjectSites
     }
 
     /// <summary>A project with every column and the usual limits.</summary>
-    public static ProjectTerms TermsOf(TemporaryFolder folder, Risk risk)
+    public static ProjectTerms TermsOf(TemporaryFolder folder, Risk risk, params string[] others)
     {
         string[] keys =
         [
@@ -49,6 +49,7 @@ internal sealed class ProjectSites
             "ends=2999-12-31",
             "work=studies,training",
             $"risk={risk}".ToLowerInvariant(),
+            .. others,
         ];
         return ProjectFile.Read(path: null, keys, "analyst", DateOnly.MinValue);
     }

@@ -44,6 +44,9 @@ internal enum FindingKind
     RandomIntercept,
     ExactCurves,
 
+    /// <summary>Pooled curves whose time, or a condition on it, is written otherwise than in earlier ones.</summary>
+    OtherEdges,
+
     /// <summary>A comparison within sites, to which the other sites may add nothing.</summary>
     OwnEstimate,
 }

@@ -159,7 +159,13 @@ internal static class FindingWords
                 Risk.Medium,
                 $"A step of a survival curve can be one person. It shows their {columns}, without name or site. Anyone who knows that "
                     + "person's time can find them.",
-                "Approve if you would publish such curves. Otherwise deny, and ask for a Cox model."
+                "Approve if you would publish such curves. Otherwise deny, and ask for pooled ones."
+            ),
+            FindingKind.OtherEdges => new(
+                Risk.Medium,
+                $"These curves divide the times otherwise than earlier ones. Together they can show a single person's {columns}, without "
+                    + "name or site.",
+                "Approve if you would publish exact curves. Otherwise deny, and ask for the earlier curves' time."
             ),
             FindingKind.OwnEstimate => new(
                 Risk.Medium,

@@ -27,6 +27,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         AskedQuestion.PathOf,
         OwnerBook.WeightsPathOf,
         StepLog.PathOf,
+        EdgeLog.PathOf,
         LoggedFit.PathOf,
     ];
 

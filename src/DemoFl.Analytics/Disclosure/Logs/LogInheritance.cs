@@ -17,6 +17,7 @@ internal static class LogInheritance
         OwnerBook.WeightsPathOf,
         OwnValidation.PathOf,
         StepLog.PathOf,
+        EdgeLog.PathOf,
         LoggedFit.PathOf,
     ];
 

@@ -191,12 +191,13 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
 
     private double X(double value) => double.Lerp(Left, Right, value / _end);
 
-    /// <summary>Where intervals are merged, the number stands at the last edge before the tick.</summary>
+    /// <summary>Where intervals are merged, the number stands at the last edge before the tick that has one.</summary>
     private IEnumerable<SurvivalPoint> AtRisk(SurvivalCurve curve)
     {
         var reached = ticks.Where(tick => tick <= curve.Points[^1].Time);
         return reached.Select(PointAt).DistinctBy(point => point.Time);
 
-        SurvivalPoint PointAt(double tick) => curve.At(tick) ?? curve.Points.FindLast(point => point.Time <= tick)!;
+        SurvivalPoint PointAt(double tick) =>
+            curve.At(tick) is { IsCounted: true } own ? own : curve.Points.FindLast(point => point.IsCounted && point.Time <= tick)!;
     }
 }

@@ -12,7 +12,7 @@ namespace DemoFl.Analytics.Studies;
 internal sealed class PooledSums(StudyState state, int maxWords)
 {
     /// <summary>The most numbers that a round may ask for.</summary>
-    private const int MaxValues = 200_000;
+    public const int MaxValues = 200_000;
 
     private static readonly string TooLarge = $"a round may need over {MaxValues:N0} sums; use fewer columns or categories";
 

@@ -3,7 +3,7 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>One kind of event, with its number in each group; null at level strict where that is too small.</summary>
+/// <summary>One kind of event, with its number in each group; null where that is too small to be shown.</summary>
 internal sealed record CountedCause(SurvivalOutcome Outcome, long?[] Events)
 {
     /// <summary>With competing risks, the cause for people.</summary>

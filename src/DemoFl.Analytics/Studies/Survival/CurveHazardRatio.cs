@@ -31,23 +31,43 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
         }
     }
 
-    public async Task<TaskResult> AddAsync(TaskResult result, SurvivalCurve[] curves, SurvivalPlot plot, TestResult? test)
+    /// <summary>Each compared group's coefficient and error, from curves on the whole grid; empty if there is no estimate.</summary>
+    public double[] FitOrNone(SurvivalCurve[] curves)
+    {
+        try
+        {
+            double[] fit = Fit(curves);
+            return Array.TrueForAll(fit, double.IsFinite) ? fit : [];
+        }
+        catch (StudyRefusal)
+        {
+            return [];
+        }
+    }
+
+    /// <param name="result">The curves' result.</param>
+    /// <param name="curves">Its curves.</param>
+    /// <param name="pooledFit">If they are pooled, the result of <see cref="FitOrNone"/>; otherwise null.</param>
+    /// <param name="plot">Draws them.</param>
+    /// <param name="test">The log-rank test, if any.</param>
+    public async Task<TaskResult> AddAsync(
+        TaskResult result,
+        SurvivalCurve[] curves,
+        double[]? pooledFit,
+        SurvivalPlot plot,
+        TestResult? test
+    )
     {
         string ofSites = await CountSitesAsync(result.Details);
         int first = ReferenceIndex();
-        int[] compared = [.. Enumerable.Range(0, curves.Length).Where(group => group != first)];
-        int points = curves.Min(curve => curve.Points.Count);
-        double end = curves[0].Points[points - 1].Time;
-        long[] events = Array.ConvertAll(curves, curve => curve.Points.Take(points).Sum(point => point.Exits.EventsAtEnd));
-        if (Array.IndexOf(events, 0L) is >= 0 and int empty)
+        int[] compared = ComparedWith(first);
+        double[] fit = pooledFit ?? Fit(curves);
+        if (fit is [])
         {
-            throw new StudyRefusal(
-                $"the group '{by.Levels[empty]}' has no event until the first curve ends at {ResultTable.TextOf(end)}, so there is no "
-                    + "hazard ratio; merge groups, or leave hazard-ratio out"
-            );
+            throw new StudyRefusal("a group has too few events for a hazard ratio; merge groups, or leave hazard-ratio out");
         }
 
-        var estimates = Fit(new GroupedCox([.. compared.Prepend(first).Select(group => curves[group])], points), compared);
+        Coefficient[] estimates = [.. compared.Zip(fit.Chunk(2), CoefficientOf)];
         var table = new ResultTable(
             "coefficients",
             $"Hazard ratio against {study.Labels.Of(by, first)}",
@@ -55,10 +75,15 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
             Array.ConvertAll(estimates, CellsOf)
         );
         var printed = table with { Columns = ["group", Ratio, "95 % CI", "p"], Rows = [.. compared.Zip(estimates, PrintedCellsOf)] };
+
+        // The end is a person's time, which pooled curves do not show.
+        double? end = pooledFit is null ? EndOf(curves) : null;
+        string until = end is null ? $"once fewer than {study.MinRows} of a group were at risk" : $"at {ResultTable.TextOf(end)}";
+        string ofEnd = end is null ? "" : $", where the first curve ends ({EventsOf(curves).Sum():N0} events)";
         result.Details["hazardRatioUntil"] = end;
         string method =
             "Hazard ratios came from an unstratified Cox model with Efron's method for ties and robust errors, "
-            + $"with follow-up censored at {ResultTable.TextOf(end)}";
+            + $"with follow-up censored {until}";
         return result with
         {
             Tables = [.. result.Tables, table],
@@ -68,7 +93,7 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
                 .. compared.Zip(estimates, (group, c) => FindingOf(group, first, c)),
                 .. SurvivalLayout.FindingOf(test),
             ]),
-            Notes = [$"{method}, where the first curve ends ({events.Sum():N0} events).", ofSites, .. result.Notes],
+            Notes = [$"{method}{ofEnd}.", ofSites, .. result.Notes],
         };
     }
 
@@ -92,6 +117,13 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
         return [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, .. ratios];
     }
 
+    private static int CommonPoints(SurvivalCurve[] curves) => curves.Min(curve => curve.Points.Count);
+
+    private static double EndOf(SurvivalCurve[] curves) => curves[0].Points[CommonPoints(curves) - 1].Time;
+
+    private static long[] EventsOf(SurvivalCurve[] curves) =>
+        Array.ConvertAll(curves, curve => curve.Points.Take(CommonPoints(curves)).Sum(point => point.Exits.EventsAtEnd));
+
     private static string RatioOf(double coefficient) => NumberText.Of(Math.Exp(coefficient));
 
     private object?[] PrintedCellsOf(int group, Coefficient c) =>
@@ -112,12 +144,26 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
         return index >= 0 ? index : throw new StudyRefusal($"the reference '{reference}' of '{by.Name}' has no rows; choose another");
     }
 
-    private Coefficient[] Fit(GroupedCox model, int[] compared)
+    private int[] ComparedWith(int first) => [.. Enumerable.Range(0, by.Levels.Length).Where(group => group != first)];
+
+    private string TermOf(int group) => $"{by.Name}[T.{by.Levels[group]}]";
+
+    private Coefficient CoefficientOf(int group, double[] fit) => Coefficient.Of(TermOf(group), fit[0], fit[1], StudentDistribution.Normal);
+
+    private double[] Fit(SurvivalCurve[] curves)
     {
-        var fit = new NewtonFit(
-            Array.ConvertAll(compared, g => by with { Name = $"{by.Name}[T.{by.Levels[g]}]" }),
-            new double[compared.Length]
-        );
+        int first = ReferenceIndex();
+        int[] compared = ComparedWith(first);
+        if (Array.IndexOf(EventsOf(curves), 0L) is >= 0 and int empty)
+        {
+            throw new StudyRefusal(
+                $"the group '{by.Levels[empty]}' has no event until the first curve ends at {ResultTable.TextOf(EndOf(curves))}, so there "
+                    + "is no hazard ratio; merge groups, or leave hazard-ratio out"
+            );
+        }
+
+        var model = new GroupedCox([.. compared.Prepend(first).Select(group => curves[group])], CommonPoints(curves));
+        var fit = new NewtonFit(Array.ConvertAll(compared, group => by with { Name = TermOf(group) }), new double[compared.Length]);
         while (fit.Covariance is null)
         {
             fit.Step(fit.Steps < NewtonFit.MaxSteps ? model.SumsAt(fit.Coefficients) : throw fit.Divergence);
@@ -125,12 +171,7 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
 
         var bread = CreateMatrix.DenseOfRowArrays(fit.Covariance);
         var robust = bread * CreateMatrix.DenseOfRowArrays(model.ResidualProducts(fit.Coefficients)) * bread;
-        return
-        [
-            .. fit.Columns.Select(
-                (c, i) => Coefficient.Of(c.Name, fit.Coefficients[i], Math.Sqrt(robust[i, i]), StudentDistribution.Normal)
-            ),
-        ];
+        return [.. fit.Coefficients.SelectMany((value, i) => new[] { value, Math.Sqrt(robust[i, i]) })];
     }
 
     /// <summary>Adds the number of sites of each group to the details, and returns a note on them.</summary>

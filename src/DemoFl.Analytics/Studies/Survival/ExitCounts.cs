@@ -38,6 +38,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     public async Task<SurvivalCurve[]> MergedCurvesAsync(CountedCause[] causes, double[] chosen)
     {
         double[][] edges = await new MergedEdges(study, grid, causes, chosen, IntervalsOf).ChooseAsync(_groups);
+        study.CurveEdges.Declare(edges.SelectMany(ofGroup => ofGroup));
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         var atEdges = _groups.Select(g =>
             outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))

@@ -42,13 +42,14 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             Subheading = subheading,
             Methods =
             [
-                $"Cumulative incidence was estimated by the Aalen-Johansen method{(IsExact ? "" : " on grouped times")}, "
+                $"Cumulative incidence was estimated by the Aalen-Johansen method{(_survival.HasExactValues ? "" : " on grouped times")}, "
                     + "with log-log confidence intervals"
                     + (
                         test is null or { Statistic: double.NaN }
                             ? ""
                             : ", and cause-specific hazards were compared by a log-rank test stratified by site"
                     ),
+                .. _survival.PoolingMethod,
             ],
             Shown = [Groups(line => LabelOf(line.Group), line => line.Cause.Label), printedTimes],
             Notes = [.. Notes(test)],
@@ -59,6 +60,7 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
                 ["events"] = causes[0].Events.Contains(null) ? null : causes[0].Events.Sum(),
                 ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
                 ["exact"] = IsExact,
+                ["pooled"] = _survival.IsPooled,
             },
             Figure = FigureOfAll(),
             FurtherFigures = [.. FiguresOfCauses(test).Where(figure => figure.Svg is not "")],
@@ -116,7 +118,7 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             foreach (var (p, events) in line.Curve.Points.Zip(line.Cause.AtPoints[line.Group]))
             {
                 object?[] estimate = [p.Survival, p.Error, p.Low, p.High];
-                rows.Add([line.Name, line.CauseName, p.Time, p.AtRisk, events.Count, .. estimate]);
+                rows.Add([line.Name, line.CauseName, p.Time, p.ShownAtRisk, events.Count, .. estimate]);
             }
         }
 
@@ -133,9 +135,9 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
             {
                 var p = line.Curve.At(time);
                 object?[] estimate = [p?.Survival, p?.Error, p?.Low, p?.High];
-                rows.Add([line.Name, line.CauseName, time, p?.AtRisk, .. estimate]);
+                rows.Add([line.Name, line.CauseName, time, p?.ShownAtRisk, .. estimate]);
                 string[] printedEstimate = SurvivalLayout.CellsAt(line.Curve, time);
-                printed.Add([LabelOf(line.Group), line.Cause.Label, time, p?.AtRisk, .. printedEstimate]);
+                printed.Add([LabelOf(line.Group), line.Cause.Label, time, p?.ShownAtRisk, .. printedEstimate]);
             }
         }
 
@@ -153,6 +155,16 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
 
         yield return "Aalen-Johansen estimates with log-log intervals. A row with several events counts for the first cause. "
             + "Counts are of rows, without weights.";
+        if (_survival.IsPooled)
+        {
+            foreach (string note in _survival.PoolingNotes())
+            {
+                yield return note;
+            }
+
+            yield break;
+        }
+
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
             : "A row that is censored inside an interval counts half there.";

@@ -77,7 +77,15 @@ internal sealed class SurvivalAnalysis : Analysis
     private IEnumerable<RowExpression[]> Overlaps => _competing.Select((_, i) => Causes.Take(i + 2).ToArray());
 
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
-    public override long MaxValues => (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * Tabulation.Of(_by).Labels.Length;
+    public override long MaxValues
+    {
+        get
+        {
+            int groups = Tabulation.Of(_by).Labels.Length;
+            long ofPooled = Question.PoolsSteps ? PooledCurves.MaxValuesOf(Question, groups, Causes.Count()) : 0;
+            return Math.Max(ofPooled, (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * groups);
+        }
+    }
 
     /// <summary>The last time that the analyst asks about.</summary>
     private double Horizon => _times is [.., var last] && !Question.HazardRatio ? last : double.PositiveInfinity;
@@ -97,22 +105,26 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var grid = await TimeGrid.OfAsync(study, any.Time, _step, _times);
+        CurveHazardRatio? ratios = null;
         if (Question.HazardRatio)
         {
             CurveHazardRatio.Require(study, grid, any.Time);
+            ratios = new CurveHazardRatio(study, by!, _reference?.CategoryIn(study, _by[0], by!));
         }
 
         var counts = new ExitCounts(study, any, by, grid);
-        var curves = study.IsStrict ? await counts.MergedCurvesAsync(causes, _times) : await counts.CurvesAsync(study.Weighting?.Weight);
-        WarnOfShortCurves(study, curves, grid, by, causes);
+        var pooled = Question.PoolsSteps ? await new PooledCurves(study, outcomes, by, grid).AskAsync(_times, ratios) : null;
+        var curves = pooled?.Longest ?? await UnpooledCurvesAsync();
+        bool isTruncated = pooled?.IsTruncated ?? (!study.IsStrict && curves.Any(curve => OutlastsGrid(curve.Points[^1])));
+        WarnOfShortCurves(study, curves, isTruncated ? grid : null, by, causes);
         var test = by is null || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcomes[0], by);
-        var confounding = new CurveConfounding(study, any, by, curves, Horizon);
+        var ofAllCauses = pooled is null ? curves : Array.ConvertAll(pooled.Groups, group => group.OfAllCauses);
+        var confounding = new CurveConfounding(study, any, by, ofAllCauses, Horizon);
         if (_competing is not [])
         {
             for (int i = 0; i < causes.Length; i++)
             {
-                var events = await counts.EventsAsync(outcomes[i], curves, study.Weighting?.Weight);
-                causes[i] = causes[i] with { AtPoints = events, Curves = [.. curves.Zip(events, CompetingRisks.IncidenceOf)] };
+                causes[i] = pooled?.AddTo(causes[i], i) ?? await WithIncidenceAsync(causes[i]);
             }
 
             await confounding.WarnAsync([.. causes.Select(cause => (cause.Outcome.Event, cause.Curves))]);
@@ -126,16 +138,26 @@ internal sealed class SurvivalAnalysis : Analysis
         await confounding.WarnAsync((any.Event, curves));
         var layout = new SurvivalLayout(study, any, by, curves, grid);
         var result = WithCompetingNote(layout.ToResult(causes[0].Events, _times, test));
-        if (Question.HazardRatio)
+        if (ratios is not null)
         {
-            string? reference = _reference?.CategoryIn(study, _by[0], by!);
-            result = await new CurveHazardRatio(study, by!, reference).AddAsync(result, curves, layout.Plot, test);
+            result = await ratios.AddAsync(result, curves, pooled?.Ratios, layout.Plot, test);
         }
 
         return new StudyFindings(study, result);
+
+        Task<SurvivalCurve[]> UnpooledCurvesAsync() =>
+            study.IsStrict ? counts.MergedCurvesAsync(causes, _times) : counts.CurvesAsync(study.Weighting?.Weight);
+
+        bool OutlastsGrid(SurvivalPoint last) => last.Time == grid.Edges[^1] && last.AtRisk > study.MinRows;
+
+        async Task<CountedCause> WithIncidenceAsync(CountedCause cause)
+        {
+            var events = await counts.EventsAsync(cause.Outcome, curves, study.Weighting?.Weight);
+            return cause with { AtPoints = events, Curves = [.. curves.Zip(events, CompetingRisks.IncidenceOf)] };
+        }
     }
 
-    private static void WarnOfShortCurves(Study study, SurvivalCurve[] curves, TimeGrid grid, RowExpression? by, CountedCause[] causes)
+    private static void WarnOfShortCurves(Study study, SurvivalCurve[] curves, TimeGrid? cut, RowExpression? by, CountedCause[] causes)
     {
         int[] empty = [.. Enumerable.Range(0, curves.Length).Where(group => curves[group].Points.Count == 1)];
         if (empty is not [])
@@ -143,18 +165,23 @@ internal sealed class SurvivalAnalysis : Analysis
             string which = by is null ? "" : $" for {Prose.List(empty.Select(group => $"'{by.Levels[group]}'"))}";
             study.Diagnostics.Add(StudyCodes.SurvivalCurveEmpty.Of($"The curve is empty{which}. {WhyEmpty(study, causes, empty)}"));
         }
-        else if (!study.IsStrict && curves.Any(curve => OutlastsGrid(curve.Points[^1])))
+        else if (cut is not null)
         {
             study.Diagnostics.Add(
-                StudyCodes.SurvivalCurveTruncated.Of($"The curves are cut off after {grid.Edges.Length:N0} intervals. Set a longer step.")
+                StudyCodes.SurvivalCurveTruncated.Of($"The curves are cut off after {cut.Edges.Length:N0} intervals. Set a longer step.")
             );
         }
-
-        bool OutlastsGrid(SurvivalPoint last) => last.Time == grid.Edges[^1] && last.AtRisk > study.MinRows;
     }
 
     private static string WhyEmpty(Study study, CountedCause[] causes, int[] groups)
     {
+        if (study.State.Question.PoolsSteps)
+        {
+            string ofStep = study.State.Question.Step is null ? "" : " Leave step out to use the times of earlier curves.";
+            return $"A step needs {study.MinRows} events of its group, and none or as many after it.{ofStep} "
+                + PooledCurves.HowToAskForExact;
+        }
+
         if (!study.IsStrict)
         {
             string remedy = study.State.Question.Step is null ? "Use fewer groups" : "Set a shorter step";
@@ -181,6 +208,7 @@ internal sealed class SurvivalAnalysis : Analysis
         Question switch
         {
             _ when _competing.Length > MaxCompeting => $"competing takes at most {MaxCompeting} events; join some in one condition",
+            { IsStrict: true, ExactCurves: true } => "level strict has no exact curves; ask in a project or a plan, or at level audited",
             { HazardRatio: false } => null,
             { IsStrict: true } => "hazard-ratio needs exact curves; ask in a plan that the owners approve, or at level audited",
             { Competing: not null } => "hazard-ratio and competing are both set; without competing, the ratio is the cause-specific one",

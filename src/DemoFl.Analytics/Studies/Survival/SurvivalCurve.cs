@@ -40,7 +40,7 @@ internal readonly record struct ExitWeights(double[] Sums, double[] Squares)
 
 /// <summary>The estimate at the end of an interval.</summary>
 /// <param name="Time">The interval's end.</param>
-/// <param name="AtRisk">The rows whose time is at least that.</param>
+/// <param name="AtRisk">The rows whose time is at least that; in a pooled curve, those whose time is later.</param>
 /// <param name="Exits">The interval's events and censored rows.</param>
 /// <param name="Survival">The estimate.</param>
 /// <param name="Error">Greenwood's standard error; undefined once nobody survives.</param>
@@ -51,6 +51,15 @@ internal sealed record SurvivalPoint(double Time, long AtRisk, Exits Exits, doub
 
     /// <summary>The same if they left after them.</summary>
     public double Most { get; init; } = Survival;
+
+    /// <summary>
+    /// Whether the number at risk and the censored rows may be shown. If not, those rows are still among the ones at risk, until a later
+    /// point counts them.
+    /// </summary>
+    public bool IsCounted { get; init; } = true;
+
+    /// <summary>The number at risk; null if it is hidden.</summary>
+    public long? ShownAtRisk => IsCounted ? AtRisk : null;
 
     public double Low => Bound(1);
 
@@ -70,8 +79,8 @@ internal sealed class SurvivalCurve
     /// <summary>R takes an estimate this close to one half as equal to it.</summary>
     private const double Tolerance = 1.5e-8;
 
-    /// <summary>Whether the split of events between an interval's inside and its end is estimated.</summary>
-    private readonly bool _isNoisy;
+    /// <summary>Whether any interval may have events before its end, whatever its <see cref="Exits"/> say.</summary>
+    private readonly bool _isCoarse;
 
     private readonly double _start = 1;
 
@@ -95,7 +104,7 @@ internal sealed class SurvivalCurve
         double most = 1;
         double greenwood = 0;
         double influence = 0;
-        _isNoisy = isNoisy;
+        _isCoarse = isNoisy;
         Points = edges is [0, ..] ? [] : [new SurvivalPoint(0, rows, default, 1, 0)];
         FirstInterval = Points.Count;
         foreach (var (edge, n, (w, w2)) in edges.Zip(exits, weights).Take(ShownIntervals(exits, minAtRisk)))
@@ -131,12 +140,22 @@ internal sealed class SurvivalCurve
     /// <summary>A curve of cumulative incidence, at the times of a curve of all causes.</summary>
     public SurvivalCurve(SurvivalCurve allCauses, List<SurvivalPoint> incidence)
     {
-        _isNoisy = allCauses._isNoisy;
+        _isCoarse = allCauses._isCoarse;
         _start = 0;
         Points = incidence;
         Weights = allCauses.Weights;
         FirstInterval = allCauses.FirstInterval;
         IsExact = allCauses.IsExact;
+    }
+
+    /// <summary>A pooled curve, of which only these points and the group's total weight are known.</summary>
+    public SurvivalCurve(List<SurvivalPoint> steps, double totalWeight)
+    {
+        _isCoarse = true;
+        _start = steps[0].Survival;
+        Points = steps;
+        Weights = [new ExitWeights([totalWeight], [])];
+        FirstInterval = 1;
     }
 
     /// <summary>The first is at time 0.</summary>
@@ -154,7 +173,10 @@ internal sealed class SurvivalCurve
     public bool IsExact { get; }
 
     /// <summary>The range of the median that the grid allows. An end is null if the curve stops before it.</summary>
-    public (double? From, double? To) Median => HalfRange(p => p.Least, p => p.Most);
+    public (double? From, double? To) Median => ExactMedian ?? HalfRange(p => p.Least, p => p.Most);
+
+    /// <summary>For a pooled curve, the median on the whole grid; null if the group is too small for that.</summary>
+    public (double? From, double? To)? ExactMedian { get; init; }
 
     /// <summary>The median's 95 % interval (Brookmeyer and Crowley, Biometrics 38, 1982), widened to the grid.</summary>
     public (double? Low, double? High) MedianInterval => HalfRange(p => p.Low, p => p.High);
@@ -171,7 +193,7 @@ internal sealed class SurvivalCurve
             return Points.ElementAtOrDefault(next);
         }
 
-        return _isNoisy || Points[next].Exits.Before > 0 ? null : Points[next - 1] with { Time = time, AtRisk = Points[next].AtRisk };
+        return _isCoarse || Points[next].Exits.Before > 0 ? null : Points[next - 1] with { Time = time, AtRisk = Points[next].AtRisk };
     }
 
     /// <summary>Pools all rows beyond the curve's end in one cell, which leaves the curve as it is.</summary>
@@ -218,7 +240,7 @@ internal sealed class SurvivalCurve
         double TimeOf(int point)
         {
             // Events inside an interval can be as early as its start.
-            bool mayFallInside = point > 0 && (_isNoisy || Points[point].Exits.EventsBefore > 0);
+            bool mayFallInside = point > 0 && (_isCoarse || Points[point].Exits.EventsBefore > 0);
             return Points[isEarliest && mayFallInside ? point - 1 : point].Time;
         }
     }

@@ -14,6 +14,11 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
 
     public SurvivalPlot Plot => new(study, outcome.Time, by, curves, Ticks());
 
+    /// <summary>Whether the estimates at the times shown are those of the pooled rows.</summary>
+    public bool HasExactValues => IsPooled ? grid.HoldsAllTimes : IsExact;
+
+    public bool IsPooled => study.State.Question.PoolsSteps;
+
     private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
 
     /// <param name="events">Each group's events; null if they are suppressed.</param>
@@ -34,9 +39,10 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             Subheading = $"{formula} (event: {happened})",
             Methods =
             [
-                $"Survival was estimated by the Kaplan-Meier method{(IsExact ? "" : " on grouped times")}, "
+                $"Survival was estimated by the Kaplan-Meier method{(HasExactValues ? "" : " on grouped times")}, "
                     + "with log-log confidence intervals"
                     + (test is null or { Statistic: double.NaN } ? "" : ", and compared by a log-rank test stratified by site"),
+                .. PoolingMethod,
             ],
             Shown = [printedGroups, printedTimes],
             Notes = [.. Notes(test)],
@@ -47,9 +53,28 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
                 ["events"] = events.Contains(null) ? null : events.Sum(),
                 ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
                 ["exact"] = IsExact,
+                ["pooled"] = IsPooled,
             },
             Figure = Plot.OfSurvival(FindingOf(test)),
         };
+    }
+
+    /// <summary>The sentence of the methods on pooled curves; none for others.</summary>
+    public string[] PoolingMethod => IsPooled ? [$"Curves were shown in steps of at least {study.MinRows} events"] : [];
+
+    /// <summary>The notes that mark pooled curves.</summary>
+    public string[] PoolingNotes()
+    {
+        string values = HasExactValues
+            ? "The estimates at the times shown are exact."
+            : $"The estimates rest on a grid with steps of {Text(grid.Step)}, and a row censored between two of its times counts half.";
+        return
+        [
+            $"The curves are pooled: each step has at least {study.MinRows} events, and keeps as many from the steps of earlier curves, "
+                + $"so a time that you have set can lie inside one. {values} {PooledCurves.HowToAskForExact}",
+            $"At risk are the rows that remain after the time shown. Such a number is hidden if it would count fewer than {study.MinRows} "
+                + "censored rows, which a later step then includes.",
+        ];
     }
 
     /// <summary>The test as a figure states it; none if it is undefined.</summary>
@@ -69,7 +94,10 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             return curve.Points.Skip(1).Select(point => point.Time);
         }
 
-        return Ticks().Where(tick => tick > 0 && tick <= curve.Points[^1].Time);
+        var ticks = Ticks().Where(tick => tick > 0 && tick <= curve.Points[^1].Time);
+        return IsPooled ? ticks.Append(curve.Points[^1].Time).Select(LastEdgeUpTo).Where(time => time > 0).Distinct() : ticks;
+
+        double LastEdgeUpTo(double tick) => curve.Points.FindLast(point => point.Time <= tick)!.Time;
     }
 
     /// <summary>A curve's estimate, standard error and interval at a time, for people.</summary>
@@ -101,8 +129,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             foreach (var p in curve.Points)
             {
                 long events = p.Exits.EventsBefore + p.Exits.EventsAtEnd;
-                long censored = p.Exits.All - events;
-                rows.Add([name, p.Time, p.AtRisk, events, censored, p.Survival, p.Error, p.Low, p.High]);
+                long? censored = p.IsCounted ? p.Exits.All - events : null;
+                rows.Add([name, p.Time, p.ShownAtRisk, events, censored, p.Survival, p.Error, p.Low, p.High]);
             }
         }
 
@@ -151,8 +179,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             foreach (double time in timesOf(curve))
             {
                 var p = curve.At(time);
-                rows.Add([name, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
-                printed.Add([label, time, p?.AtRisk, .. CellsAt(curve, time)]);
+                rows.Add([name, time, p?.ShownAtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
+                printed.Add([label, time, p?.ShownAtRisk, .. CellsAt(curve, time)]);
             }
         }
 
@@ -169,9 +197,21 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
         }
 
         yield return study.Analysis.Propensity is null
-            ? "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown."
+            ? $"Greenwood errors and log-log intervals.{(IsPooled ? "" : " At risk are the rows whose time is at least the one shown.")}"
             : "Log-log intervals. Counts are of rows, without weights."
                 + (study.State.Question.HazardRatio ? "" : " For a test, set hazard-ratio or fit a Cox model.");
+        if (IsPooled)
+        {
+            foreach (string note in PoolingNotes())
+            {
+                yield return note;
+            }
+
+            int enough = StepChoice.MedianFactor * study.MinRows;
+            yield return $"The median of a group of {enough} or more rests on all times. Its interval is widened to the steps.";
+            yield break;
+        }
+
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
             : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half "

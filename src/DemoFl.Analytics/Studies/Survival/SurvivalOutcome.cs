@@ -98,7 +98,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         );
     }
 
-    /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>
+    /// <summary>The exact events of each cell; null for a cell with too few, at level strict and beside pooled curves.</summary>
     /// <exception cref="StudyRefusal">All cells together have too few.</exception>
     public async Task<long?[]> CountEventsAsync(Study study, Tabulation cells)
     {
@@ -117,7 +117,8 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             throw new StudyRefusal($"too few rows differ from the rest in '{Time.Name}' ({study.SmallCells.Minimum}); check the column");
         }
 
-        bool[] shown = Array.ConvertAll(enough[0], isEnough => isEnough || !study.IsStrict);
+        bool hidesFew = study.IsStrict || study.State.Question.PoolsSteps;
+        bool[] shown = Array.ConvertAll(enough[0], isEnough => isEnough || !hidesFew);
         long[] events = (await study.Cells.CountAsync(EventsOf(cells).Only(shown)))[0];
         return [.. events.Zip(shown, (count, isShown) => isShown ? count : (long?)null)];
     }

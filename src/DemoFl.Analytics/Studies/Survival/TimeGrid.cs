@@ -64,6 +64,9 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     /// <summary>Whether every time up to the last edge is known to be an edge.</summary>
     public bool HoldsAllTimes { get; init; }
 
+    /// <summary>The evenly spaced times at which pooled curves may have a step; empty for other curves.</summary>
+    public double[] RoundTimes { get; init; } = [];
+
     /// <summary>The grid with the given step, or else the coarsest one that holds every time, or else one of round steps.</summary>
     /// <param name="study">The question.</param>
     /// <param name="time">The variable.</param>
@@ -76,6 +79,7 @@ internal sealed record TimeGrid(double Step, double[] Edges)
         double? unit = await UnitAsync(study, time, step is { } given ? [given] : Units, mostExact);
         double round = RoundStep(study, moments);
         bool isExact = unit is not null && !study.IsStrict;
+        bool hasGivenStep = step is not null;
 
         if (isExact)
         {
@@ -95,7 +99,25 @@ internal sealed record TimeGrid(double Step, double[] Edges)
         double[] edges = [0, .. Multiples(step.Value, intervals)];
         var offGrid = chosen.Where(t => Rounding.Search(edges, t, Error) < 0);
         var further = offGrid.Where(t => t < edges[^1] || study.IsStrict);
-        return new TimeGrid(step.Value, [.. edges.Concat(further).Order()]) { HoldsAllTimes = isExact };
+        var grid = new TimeGrid(step.Value, [.. edges.Concat(further).Order()]) { HoldsAllTimes = isExact };
+        return study.State.Question.PoolsSteps ? grid.WithRoundTimes(HorizonOf(moments), hasGivenStep) : grid;
+    }
+
+    /// <summary>
+    /// Adds 20 to 50 round times within the usual range. Other rows can lead to another spacing, so a fine grid also gets the tenths
+    /// between them, among which the edges of earlier curves lie.
+    /// </summary>
+    private TimeGrid WithRoundTimes(double horizon, bool hasGivenStep)
+    {
+        double round = NiceBinEdges.Between(0, horizon, 20)[1];
+        int count = (int)(4 * horizon / round);
+        if (hasGivenStep || (HoldsAllTimes && Step >= round / 10))
+        {
+            return this with { RoundTimes = Multiples(Step * Math.Max(1, Math.Ceiling((round / Step) - 1e-9)), count) };
+        }
+
+        var tenths = Multiples(round / 10, 10 * count).Where(time => time < Edges[^1] && Rounding.Search(Edges, time, Error) < 0);
+        return this with { Edges = [.. Edges.Concat(tenths).Order()], RoundTimes = Multiples(round, count) };
     }
 
     /// <summary>A round step for the usual range of the times. At level strict it is coarse, because every interval adds noise.</summary>

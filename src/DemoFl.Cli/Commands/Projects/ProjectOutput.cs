@@ -106,6 +106,7 @@ internal static class ProjectOutput
             ["ends"] = $"{scope.Ends:O}",
             ["risk"] = $"{scope.Risk}".ToLowerInvariant(),
             ["freeArguments"] = scope.FreeArguments,
+            ["exactCurves"] = scope.ExactCurves,
             ["limits"] = ToJson(scope.Limits),
             ["maxWorkspace"] = scope.Workspace,
             ["maxKeptColumns"] = scope.KeptColumns,

@@ -68,6 +68,10 @@ internal static class StudyCommands
                     Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
                 },
                 Text("--competing", "Events that preclude EVENT, as columns or conditions. The curves are then of cumulative incidence."),
+                new Option<bool>("--exact-curves")
+                {
+                    Description = "In a project, show single events instead of pooled steps. The owners are asked unless its terms say so.",
+                },
             ]
         );
 

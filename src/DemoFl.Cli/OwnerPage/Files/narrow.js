@@ -25,6 +25,11 @@ const FREE = [
   'Such a value can single out one person, for example by moving a threshold. Without this, each such job waits for you.',
 ]
 
+const EXACT_CURVES = [
+  'Let survival curves show single events without asking you',
+  'A step can be one person, and shows their time and group. Without this, only curves with pooled steps are within the terms.',
+]
+
 /** An analyst chooses these names, and an invisible character could disguise one. */
 const nameWords = name => [name.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, '\uFFFD')]
 
@@ -56,6 +61,7 @@ function fieldsOf(project) {
   const earliest = [new Date().toISOString().slice(0, 10), scope.ends].sort()[0]
   const offersFreeArguments = proposed.freeArguments && proposed.work.includes('Functions')
   const free = choice({ type: 'checkbox', name: 'free' }, scope.freeArguments, FREE)
+  const exact = choice({ type: 'checkbox', name: 'exact' }, scope.exactCurves, EXACT_CURVES)
   const emptying = project.workspace === null ? '' : ' Removing a tick empties the project’s workspace.'
   const columns = group('columns', 'Columns', 'Your node refuses a job that reads a column without a tick.' + emptying, names('columns'))
   columns.hidden = proposed.columns.length === 0
@@ -67,6 +73,7 @@ function fieldsOf(project) {
       ...risks.map(value => choice({ type: 'radio', name: 'risk', value }, scope.risk === value, RISKS[value]))),
     group('work', 'Kinds of work', 'Your node refuses a job of a kind without a tick.', ...boxes('work', work => WORK[work])),
     offersFreeArguments ? group('arguments', 'Free arguments', '', free) : '',
+    proposed.exactCurves ? group('curves', 'Exact curves', '', exact) : '',
     columns,
     group('analysts', 'Analysts', 'Your node refuses the jobs of an analyst without a tick.', names('analysts')),
     group('limits', 'Limits', 'They count over all jobs of the project. Your node refuses an answer that would exceed one.',
@@ -86,6 +93,7 @@ function scopeIn({ elements }, { scope, limits, proposed }) {
     ends: elements.ends.value,
     risk: ticked(elements.risks)[0],
     freeArguments: elements.free?.checked ?? scope.freeArguments,
+    exactCurves: elements.exact?.checked ?? scope.exactCurves,
     limits: { ...scope.limits, ...Object.fromEntries(counts) },
   }
 }

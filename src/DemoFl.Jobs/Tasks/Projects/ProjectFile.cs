@@ -21,6 +21,7 @@ internal sealed class ProjectFile
         "ends",
         "risk",
         "free-arguments",
+        "exact-curves",
         "max-questions",
         "max-calls",
         "max-numbers",
@@ -194,6 +195,7 @@ internal sealed class ProjectFile
         {
             Workspace = Size("max-workspace", usual.Workspace),
             KeptColumns = Count("max-kept-columns", usual.KeptColumns, 0, MostKeptColumns),
+            ExactCurves = bool.Parse(Text("exact-curves", $"{usual.ExactCurves}", "false, true", text => bool.TryParse(text, out _))),
         };
 
         static bool IsName(string text) => text is not "" && !text.Any(char.IsControl);

@@ -104,11 +104,11 @@ internal sealed class PlanTask : QueryTask
             MaySettle = values.SettleAfter() is not null,
         };
 
-        PlannedQuestion InCohort(PlannedQuestion question) =>
-            question with
-            {
-                Keys = question.Keys with { Where = ProjectRows.Within(project?.Where, question.Keys.Where) },
-            };
+        PlannedQuestion InCohort(PlannedQuestion question)
+        {
+            var keys = SurvivalTask.WithDefaultCurves(question.Keys, values);
+            return question with { Keys = keys with { Where = ProjectRows.Within(project?.Where, keys.Where) } };
+        }
     }
 
     public override IEnumerable<(string? Name, JobValues Values)> QuestionsIn(JobValues values) =>

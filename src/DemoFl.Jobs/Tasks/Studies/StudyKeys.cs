@@ -76,6 +76,14 @@ internal static class StudyKeys
         ','
     );
 
+    public static readonly JobSetting<string> ExactCurves = QueryKey.Choice(
+        "exact-curves",
+        "whether curves show single events; auto: at level audited, in a plan, and in a project whose terms have this key",
+        "auto",
+        "false",
+        "true"
+    );
+
     public static readonly JobSetting<string> PhTest = QueryKey.Choice(
         "ph-test",
         "the function of time for a test of proportional hazards",

@@ -81,7 +81,7 @@ kaplan_meier <- survfit(Surv(dtime, death) ~ hormon, pooled, conf.type = "log-lo
 same(as.matrix(curves$tables$groups[c("n", "events", "median")]), summary(kaplan_meier)$table[, c("records", "events", "median")])
 for (group in 1:2) {
   points <- curves$tables$survival[curves$tables$survival$group == curves$tables$groups$group[group], ]
-  stopifnot(nrow(points) > 100)
+  stopifnot(nrow(points) > 8, points$events[-1] >= 10)
   same(points$survival, summary(kaplan_meier[group], times = points$time)$surv)
 }
 same_model(cox, coxph(Surv(dtime, death) ~ hormon + age + size + nodes + strata(site), pooled))

@@ -77,7 +77,7 @@ test_that("a project's schema tells variables from columns, and serves update an
 })
 
 test_that("a question beyond one owner's risk says that it waits for her, and then continues", {
-  job <- submit(service, project = "trial", task = "survival", formula = Surv(days, died) ~ arm)
+  job <- submit(service, project = "trial", task = "survival", formula = Surv(days, died) ~ arm, exact_curves = TRUE)
   expect_match(interrupt_at("east \\([^)]*approv", follow(job, timeout = 60)), "continues")
   decide("east")
   curves <- suppressWarnings(follow(job, progress = FALSE))

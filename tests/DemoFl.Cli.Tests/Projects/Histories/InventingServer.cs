@@ -131,7 +131,7 @@ internal sealed class InventingServer
             Act.Propose => ["task=project", "k-min=3"],
             Act.Ages => ["task=table-one", "columns=age"],
             Act.Doses => ["task=table-one", $"columns={column}"],
-            Act.Curves => ["task=survival", "formula=Surv(days, died) ~ 1"],
+            Act.Curves => ["task=survival", "formula=Surv(days, died) ~ 1", "exact-curves=true"],
             Act.Summary => ["task=statistics"],
             Act.Training => ["model=linear", "solver=sgd", "evaluate=false", "k-min=3"],
             _ => ["task=functions", $"argument-rules={rules}", $"released={(step.Act == Act.Release ? "rows" : "none")}"],

@@ -1,0 +1,41 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>Finds the curves that can show the time of one person's event: exact ones, and pooled ones with other edges.</summary>
+internal static class CurveFindings
+{
+    /// <param name="name">The question's name.</param>
+    /// <param name="study">The question.</param>
+    /// <param name="table">The snapshot that it reads.</param>
+    /// <param name="source">The dataset.</param>
+    public static DisclosureFinding[] Of(string name, Study study, OwnerTable table, OwnerTableSource source)
+    {
+        if (study is not { Analysis: SurvivalAnalysis, IsStrict: false } || GrantsExactCurves(source))
+        {
+            return [];
+        }
+
+        string[] columns = [.. study.Analysis.Variables.SelectMany(variable => variable.Fields).Select(table.NameOf)];
+        var finding = new DisclosureFinding(FindingKind.ExactCurves, [$"'{name}'"], columns);
+        if (!study.State.Question.PoolsSteps)
+        {
+            return [finding];
+        }
+
+        var others = new EdgeLog(source).OnOtherClocks(LoggedEdges.Of(study, table));
+        if (others is [])
+        {
+            return [];
+        }
+
+        string[] sources = [.. finding.Sources, .. others.Select(entry => DisclosureKeys.Source(entry.Question, isEarlier: true))];
+        string key = $"The curves of '{name}' have other edges than earlier ones.";
+        return [finding with { Kind = FindingKind.OtherEdges, Sources = sources, Key = key }];
+    }
+
+    private static bool GrantsExactCurves(OwnerTableSource source) =>
+        source.Project is { } project && OwnedProject.Find(project.Place, project.Id) is { Scope.ExactCurves: true };
+}

@@ -1,0 +1,96 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The stored result of <see cref="PooledCurves"/>.</summary>
+/// <param name="Groups">The curves of each group.</param>
+/// <param name="Ratios">The result of <see cref="CurveHazardRatio.FitOrNone"/>.</param>
+/// <param name="IsTruncated">See <see cref="PooledSteps.IsTruncated"/>.</param>
+internal sealed record PooledEstimates(PooledGroup[] Groups, double[] Ratios, bool IsTruncated)
+{
+    /// <summary>Stands for a number that is hidden or undefined, since JSON has no NaN.</summary>
+    public const double None = -1;
+
+    /// <summary>Each group's survival. With competing risks it is its longest curve, for the times and the numbers at risk.</summary>
+    public SurvivalCurve[] Longest => Array.ConvertAll(Groups, group => group.Curves.MaxBy(curve => curve.Points.Count)!);
+
+    /// <param name="lists">The result of <see cref="WholeCurves.AtSteps"/>.</param>
+    /// <param name="steps">The steps.</param>
+    /// <param name="times">Their ends.</param>
+    public static PooledEstimates Read(Queue<double[]> lists, PooledSteps steps, double[] times)
+    {
+        var groups = Array.ConvertAll(steps.Shown, ofCauses => new PooledGroup(lists, ofCauses.Length, times));
+        return new PooledEstimates(groups, lists.Dequeue(), steps.IsTruncated);
+    }
+
+    /// <summary>A cause with its curves of cumulative incidence.</summary>
+    public CountedCause AddTo(CountedCause cause, int index) =>
+        cause with
+        {
+            Curves = Array.ConvertAll(Groups, group => group.Curves[index]),
+            AtPoints = Array.ConvertAll(Groups, group => group.EventsOf(index)),
+        };
+}
+
+/// <summary>One group's pooled curves.</summary>
+internal sealed class PooledGroup
+{
+    /// <summary>By cause and step.</summary>
+    private readonly Step[][] _steps;
+
+    /// <summary>The times and counts of all causes' points, without estimates.</summary>
+    private readonly List<SurvivalPoint> _points;
+
+    /// <summary>Takes the group's lists from those of <see cref="WholeCurves.AtSteps"/>.</summary>
+    public PooledGroup(Queue<double[]> lists, int causes, double[] times)
+    {
+        double[] totals = lists.Dequeue();
+        double[] median = lists.Dequeue();
+        double[] others = lists.Dequeue();
+        _steps = [.. Enumerable.Range(0, causes).Select(_ => lists.Dequeue().Chunk(3).Select(Step.Of).ToArray())];
+        _points = [new SurvivalPoint(0, (long)totals[0], default, Survival: 1, Error: 0)];
+        foreach (var (step, left) in others.Index())
+        {
+            long events = _steps.Sum(ofCause => step < ofCause.Length ? ofCause[step].Events : 0);
+            var exits = new Exits((long)Math.Max(0, left), events, CensoredAtEnd: 0, EventsAtEnd: 0);
+            _points.Add(new SurvivalPoint(times[step], _points[^1].AtRisk - exits.All, exits, 1, 0) { IsCounted = left >= 0 });
+        }
+
+        double weight = totals[1];
+        if (_steps is [var only])
+        {
+            (double?, double?)? exact = median is [var from, var to] ? (Known(from), Known(to)) : null;
+            Curves = [new SurvivalCurve(PointsOf(only, start: 1), weight) { ExactMedian = exact }];
+            OfAllCauses = Curves[0];
+            return;
+        }
+
+        Curves = Array.ConvertAll(_steps, ofCause => new SurvivalCurve(PointsOf(ofCause, start: 0), weight));
+        var common = Enumerable.Range(0, _steps.Min(ofCause => ofCause.Length));
+        var survivals = common.Select(step => new Step(Events: 0, 1 - _steps.Sum(ofCause => ofCause[step].Estimate), double.NaN));
+        OfAllCauses = new SurvivalCurve(PointsOf([.. survivals], start: 1), weight);
+    }
+
+    /// <summary>The survival, or else each cause's cumulative incidence.</summary>
+    public SurvivalCurve[] Curves { get; }
+
+    /// <summary>The survival, for as long as every cause has a curve.</summary>
+    public SurvivalCurve OfAllCauses { get; }
+
+    /// <summary>A cause's events at each of its points.</summary>
+    public CauseEvents[] EventsOf(int cause) => [default, .. _steps[cause].Select(step => new CauseEvents(step.Events, 0, 0))];
+
+    private static double? Known(double value) => value == PooledEstimates.None ? null : value;
+
+    private List<SurvivalPoint> PointsOf(Step[] steps, double start)
+    {
+        var estimates = steps.Prepend(new Step(Events: 0, start, Error: 0));
+        return [.. _points.Zip(estimates, PointOf)];
+
+        static SurvivalPoint PointOf(SurvivalPoint at, Step step) =>
+            new(at.Time, at.AtRisk, at.Exits, step.Estimate, step.Error) { IsCounted = at.IsCounted };
+    }
+
+    private sealed record Step(long Events, double Estimate, double Error)
+    {
+        public static Step Of(double[] stored) => new((long)stored[0], stored[1], Known(stored[2]) ?? double.NaN);
+    }
+}
