@@ -42,8 +42,11 @@ internal sealed record JobTerms(string Model, InputShape Input, int Classes, Par
     /// <summary>What makes training differentially private; null where it is not.</summary>
     public NoiseTerms? Noise { get; init; }
 
-    /// <summary>Whether every round has the same parties, and needs all of them.</summary>
+    /// <summary>Whether each party has the same group in every round, and a sum needs all of it.</summary>
     internal bool HasFixedParties { get; init; }
+
+    /// <summary>Whether there may be several such groups. Otherwise all parties are one.</summary>
+    internal bool HasGroups { get; init; }
 
     /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
     internal ValueList<string> AveragingKeys { get; init; }

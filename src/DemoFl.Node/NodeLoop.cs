@@ -76,6 +76,7 @@ internal sealed class NodeLoop : IDisposable
         {
             HasData = options.HasData,
             HasFixedParties = session.Job.HasFixedParties,
+            HasGroups = session.Job.HasGroups,
             StoredParties = options.PartySets.Find(session.Run),
             Sites = options.Sites,
             Code = new CodeBinding(session.Job.Declaration.CallsFunctions() ? null : session.Job.CodeTerms),

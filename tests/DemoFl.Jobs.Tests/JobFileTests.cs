@@ -43,7 +43,7 @@ public sealed class JobFileTests : FolderTests
             { "project", ["none"], [""] },
             { "wait-for-owners", ["true", "false"], ["yes"] },
             { "settle-after", ["none"], ["", "999ms", "721h"] },
-            { "on-party-lost", ["auto", "wait", "continue"], ["", "abort"] },
+            { "on-party-lost", ["auto", "groups", "wait", "continue"], ["", "abort"] },
             { "two-sites", ["true", "false"], ["", "2"] },
             { "hybrid-keys", ["true", "false"], ["", "yes", "1"] },
             { "heartbeat", ["50ms", "1m", "0.5s"], ["49ms", "61s", "500"] },

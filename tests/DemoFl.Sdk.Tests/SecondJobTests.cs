@@ -125,10 +125,13 @@ public sealed class SecondJobTests : FolderTests
         danFails = true;
         other.Start = new() { ["w"] = [6, 6] };
         other["fraction"] = 1;
-        var withDropout = await RunAsync(service, other, Four);
+        other["on-party-lost"] = "continue";
+        Assert.Empty(Requests());
+        var withDropout = await ApprovedAsync(service, other, Four, owners: 4);
 
         Assert.DoesNotContain(sampled.Diagnostics.Concat(withDropout.Diagnostics), found => found.Is(TrainingCodes.JobsExposeSite));
-        Assert.Empty(Requests());
+        Assert.Equal(4, Requests().Length);
+        Assert.All(Requests(), file => Assert.Contains("continues without a lost site", File.ReadAllText(file), StringComparison.Ordinal));
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         for (var inTime = InTime; Directory.Exists(Folder["server", "jobs", "0001"]); )
         {

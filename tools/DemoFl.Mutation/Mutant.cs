@@ -20,6 +20,7 @@ internal sealed record Mutant(string Name, string Title, string Promise, ulong F
         'R' => Simulator.Institutions,
         'B' => Simulator.Ledgers,
         _ when Promise.StartsWith("P12", StringComparison.Ordinal) => Simulator.Services,
+        _ when Promise.StartsWith("P15", StringComparison.Ordinal) => Simulator.Groups,
         _ => Simulator.Federations,
     };
 

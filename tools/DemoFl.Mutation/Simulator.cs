@@ -14,4 +14,7 @@ internal enum Simulator
 
     /// <summary>Services that run several jobs on the same sites.</summary>
     Services = 4,
+
+    /// <summary>Jobs whose sums cover whole groups.</summary>
+    Groups = 5,
 }

@@ -30,6 +30,7 @@ internal sealed class Subject : IDisposable
             [Simulator.Institutions] = FirstViolationOf(simulator, "ConsensusSimulations"),
             [Simulator.Ledgers] = FirstViolationOf(simulator, "LedgerSimulations"),
             [Simulator.Services] = FirstViolationOf(simulator, "ServiceSimulations"),
+            [Simulator.Groups] = FirstViolationOf(simulator, "GroupSimulations"),
         };
     }
 

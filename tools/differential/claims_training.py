@@ -41,10 +41,10 @@ def upload(federation):
 
 
 def dropout(federation):
-    """Averaging continues without a lost site, and warns. Each leader uploads twice. Three sites cannot lose one, so there are four."""
+    """With continue, averaging goes on without a lost site, and warns. Each leader uploads twice. Three sites cannot lose one, so there are four."""
     federation.start_server()
-    sites = Sites(federation, *large_example(FOUR_SITES), metered=True)
-    job = sites.submit_and_hold(2, rounds=4)
+    sites = Sites(federation, *large_example(FOUR_SITES), "--allow-continue", metered=True)
+    job = sites.submit_and_hold(2, rounds=4, on_party_lost="continue")
     (lost,) = set(FOUR_SITES) - set(federation.leaders())
     # A leader leaves out a party whose loss it knows of, so the site is lost after the leaders' uploads.
     sizes = {name: sites.by_name[name].link.uploaded + 4 * sites.by_name[name].calls[1].received.size for name in federation.leaders()}

@@ -17,7 +17,7 @@ internal sealed class NodeControlCommands
             "pause",
             """
             Pause a node: it ends the code of all jobs, and answers nothing until `demofl node resume`, also after a restart.
-            The server is told. Training without fixed parties may continue without your site, which can reveal its update.
+            The server is told. Training with on-party-lost: continue goes on without your site, which can reveal its update.
 
             Examples:
               demofl node pause --config node.yaml
@@ -48,7 +48,7 @@ internal sealed class NodeControlCommands
             "leave",
             """
             Leave a running job for good: the node ends its code, and never answers it again. The analyst is told. Training
-            without fixed parties may continue without your site, which can reveal its update.
+            with on-party-lost: continue goes on without your site, which can reveal its update.
 
             Examples:
               demofl node leave --config node.yaml

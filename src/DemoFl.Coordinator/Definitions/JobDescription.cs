@@ -18,7 +18,7 @@ internal sealed record JobDescription
     /// <summary>The written value of <c>on-party-lost</c>, or null. The rules have the effective one.</summary>
     public PartyLossPolicy? WrittenPartyLoss { get; init; }
 
-    /// <summary>Whether the job sets a <c>party-deadline</c> that takes effect only under <c>on-party-lost: wait</c>.</summary>
+    /// <summary>Whether the job sets a <c>party-deadline</c> that takes effect only with fixed parties.</summary>
     public bool HasPartyDeadline { get; init; }
 
     /// <summary>The sites without which the job does not begin.</summary>

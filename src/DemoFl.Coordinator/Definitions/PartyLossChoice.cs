@@ -18,6 +18,11 @@ internal static class PartyLossChoice
             return null;
         }
 
+        if (progress.Parties is { HasGroups: true })
+        {
+            return PartyLossPolicy.Groups;
+        }
+
         if (progress.Parties is { } stored)
         {
             return stored.IsFixed ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;

@@ -26,7 +26,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
 
     public override bool HasWeights => true;
 
-    public override bool TakesLatecomers => Rules is { Groups: 0, OnPartyLost: not PartyLossPolicy.Wait };
+    public override bool TakesLatecomers => Rules is { Groups: 0, FixesParties: false };
 
     public override bool FollowsSchedule => Rules.Groups == 0;
 

@@ -38,6 +38,7 @@ internal sealed record DroppedRow(
             OutCause.Late => ("tooSlow", DropReasons.TooSlow),
             OutCause.Unkeyed => ("tooSlow", "its keys with the leaders were not ready; if it stays connected, raise key-deadline"),
             OutCause.Unheld => ("disconnected", "its update arrived, but its masks did not reach every leader"),
+            OutCause.GroupIncomplete => ("groupIncomplete", dropped.Reason),
             _ => ("disconnected", "it was disconnected"),
         };
         return new DroppedRow(dropped.Name, cause, dropped.Explanation ?? reason, [dropped.Round.Value])

@@ -15,7 +15,8 @@ internal static class RoundGuarantee
             IsAuthenticated = job.Rules.AuthenticatesNodes,
             Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
             PartiesMayVary = job.Rules.Groups == 0 && (admitsMore || parties > job.Rules.KMin),
-            HasFixedParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait,
+            HasFixedParties = job.Rules.FixesParties,
+            HasGroups = job.Rules.OnPartyLost == PartyLossPolicy.Groups,
             HasStandby = hasStandby,
             NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
         }.ToGuarantee();

@@ -233,7 +233,7 @@ internal static class NodeCodes
         "update-exposed",
         Owner,
         "A job's sums are over different parties, so their differences can reveal this site's update.",
-        "Set `fixed-parties: true` in the policy to refuse such jobs."
+        "Deny the requests of jobs with `on-party-lost: continue`, and do not pass `--allow-continue`."
     );
 
     public static readonly DiagnosticCode KeyUsedElsewhere = new(

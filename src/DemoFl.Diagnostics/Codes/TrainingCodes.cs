@@ -73,21 +73,22 @@ internal static partial class TrainingCodes
         "party-exposed",
         Analyst,
         "A party was lost or joined, so a difference of sums can cover fewer than `k-min` parties, this one among them.",
-        "Set `on-party-lost` to `wait`, or set an `epsilon`. Tell the owner if that node does not return."
+        "Leave `on-party-lost` out, or set an `epsilon`. Tell the owner if that node does not return."
     );
 
     public static readonly DiagnosticCode SamplingExposes = new(
         "sampling-exposes",
         Analyst,
-        "Parties are sampled individually, so the sums of several rounds can be solved for each party's mean update.",
-        "Leave `fraction` at 1, or use twice `k-min` parties without sampling weights, which are then sampled in groups."
+        "The parties cannot be sampled in groups, so every round takes all of them. Under `on-party-lost: continue` they are sampled "
+            + "individually, and the sums of several rounds can be solved for each party's mean update.",
+        "Leave `fraction` at 1, or use twice `k-min` parties and leave `on-party-lost` out."
     );
 
     public static readonly DiagnosticCode PartyLeftOut = new(
         "party-left-out",
         Analyst,
         "A site is not among the job's fixed parties, because it joined after the roll call, or missed that of a job that can do "
-            + "without it.",
+            + "without it. In federated averaging, `k-min` such sites form a group of their own.",
         "To include it, name it in `sites` and start a new job. A custom trainer needs `on-party-lost: continue`."
     );
 

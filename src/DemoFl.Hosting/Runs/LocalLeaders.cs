@@ -52,13 +52,15 @@ internal sealed class LocalLeaders
 
     public JobGuarantee Guarantee()
     {
-        bool waits = _job.Get(PartyLossKey.Setting) == PartyLossPolicy.Wait;
+        bool hasGroups = _job.Get(PartyLossKey.Setting) == PartyLossPolicy.Groups;
+        bool waits = _job.Get(PartyLossKey.Setting) == PartyLossPolicy.Wait || (hasGroups && _job.Parties < 2 * _job.KMin);
         bool needsEveryParty = waits || _job.Task.NeedsEveryParty || _job.Rule.Groups > 0 || _job.Selected() <= _job.KMin;
         return new GuaranteeTerms(_job.Task.DeclarationOf(_job), _job.Delivery, _job.Leaders, _job.KMin)
         {
             Reseals = _job.OnLeaderLost == LossPolicy.Reseal,
             PartiesMayVary = _job.Rule.Groups == 0 && _job.Parties > _job.KMin,
-            HasFixedParties = waits,
+            HasFixedParties = waits || hasGroups,
+            HasGroups = hasGroups,
             HasStandby = Candidates.Length > _job.Leaders,
             NeededPartiesLead = needsEveryParty && Candidates.Except(Spares).Any(),
         }.ToGuarantee();

@@ -8,22 +8,23 @@ namespace DemoFl.Jobs;
 internal static class PartyLossKey
 {
     public const string UnusedDeadline =
-        "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to wait.";
+        "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to groups or wait.";
 
     /// <summary>The written value; null for <c>auto</c>.</summary>
     public static readonly JobSetting<PartyLossPolicy?> Setting = JobSetting.Choice<PartyLossPolicy?>(
         "on-party-lost",
         "auto",
-        "wait: the parties stay fixed, so no difference of sums reveals one; continue: training goes on, and the analyst and the exposed "
-            + "owner are warned; auto: wait for exact fits, for trees and if the job sets k-min to parties, "
-            + "locally only with party-deadline",
-        [("auto", null), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)]
+        "groups: sums cover whole groups of at least k-min sites, and training goes on without a lost site's group; wait: all sites are "
+            + "one group; continue: training goes on without only that site, which can reveal its update, so each owner is asked; "
+            + "auto: wait for exact fits, for trees and if the job sets k-min to parties, and otherwise groups, locally only with "
+            + "party-deadline",
+        [("auto", null), ("groups", PartyLossPolicy.Groups), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)]
     );
 
     public static readonly JobContradiction Rule = new(
         [Setting.Key, "task", "fraction", "layout", "rule", "epsilon"],
         "on-party-lost is for training and trees with secure aggregation, without epsilon or group-median; wait excludes fraction, "
-            + "and trees exclude continue",
+            + "and trees exclude groups and continue",
         Objection
     );
 
@@ -35,15 +36,9 @@ internal static class PartyLossKey
             return job;
         }
 
-        // Only the start file shows whether an external model is an exact fit, so the check of the settings has let it pass.
         bool hasDeadline = values.Model != TreeKeys.Model && values.FirstChanged(TreeKeys.PartyDeadline.Key) is not null;
-        if (hasDeadline && !job.IsExactFit && !Waits(values))
-        {
-            throw new SettingsException(UnusedDeadline);
-        }
-
         var written = values.Get(Setting);
-        var usual = values.Model == TreeKeys.Model || job.IsExactFit ? PartyLossPolicy.Wait : PartyLossPolicy.Continue;
+        var usual = values.Model == TreeKeys.Model || job.IsExactFit ? PartyLossPolicy.Wait : PartyLossPolicy.Groups;
         return job with
         {
             Rules = job.Rules with { OnPartyLost = written ?? usual, PartyDeadline = values.PartyDeadline },
@@ -51,13 +46,13 @@ internal static class PartyLossKey
         };
     }
 
-    /// <summary>Whether the settings alone show that a new training job on a server has fixed parties.</summary>
+    /// <summary>Whether the settings alone show that a new training job on a server has the same parties in every sum.</summary>
     public static bool Waits(JobValues values) =>
         values.Get(Setting) == PartyLossPolicy.Wait
         || (MayWaitByDefault(values) && (values.IsLbfgs || PartyLossChoice.SetsKMinToParties(values.Texts, values.Given.Keys)));
 
-    /// <summary>The same, or whether that depends on an external model's start file.</summary>
-    public static bool MayWait(JobValues values) => Waits(values) || (MayWaitByDefault(values) && values.Task.NeedsTrainers(values));
+    /// <summary>Whether such a job can come to wait for a lost party.</summary>
+    public static bool MayWait(JobValues values) => Applies(values) && values.Get(Setting) != PartyLossPolicy.Continue;
 
     private static bool MayWaitByDefault(JobValues values) => Applies(values) && values.Get(Setting) is null && values.Fraction == 1;
 
@@ -71,8 +66,8 @@ internal static class PartyLossKey
                 "on-party-lost is set, but does not apply to queries, an epsilon, group-median, or layout plain or ledger. Leave it out.",
             PartyLossPolicy.Wait when values.Fraction < 1 =>
                 $"on-party-lost is wait, which puts every party in every sum, and fraction is {values.Fraction}. Leave one of them out.",
-            PartyLossPolicy.Continue when values.Model == TreeKeys.Model =>
-                "on-party-lost is continue, but trees need the same parties in every sum. Leave it out.",
+            not (null or PartyLossPolicy.Wait) when values.Model == TreeKeys.Model =>
+                $"on-party-lost is {values.TextOf(Setting)}, but trees need the same parties in every sum. Leave it out.",
             _ => null,
         };
 }

@@ -64,7 +64,8 @@ internal static class AnnouncedJob
             return $"the round has {leaders} leaders, {Joined} {job.Leaders}";
         }
 
-        return order.KMin < job.KMin ? $"the round has k-min {order.KMin}, {Joined} {job.KMin}" : null;
+        int kMin = order.FewestSummed();
+        return kMin < job.KMin ? $"the round has k-min {kMin}, {Joined} {job.KMin}" : null;
     }
 
     /// <exception cref="WireFormatException">A field is out of its bounds, or the tensors do not make a vector of the job's dimension.</exception>
@@ -93,7 +94,7 @@ internal static class AnnouncedJob
             {
                 Subject = job.Subject.Length > 0 ? SubjectOrders.Name(job.Subject, "job.subject") : null,
                 Table = job.Table.Length > 0 ? Table(job.Table) : null,
-                Noise = SubjectOrders.FromWire(job.Noise), HasFixedParties = job.FixedParties,
+                Noise = SubjectOrders.FromWire(job.Noise), HasFixedParties = job.FixedParties, HasGroups = job.Groups,
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,

@@ -16,7 +16,7 @@ internal static class ExposureWarning
         return NodeCodes.UpdateExposed.Of(
             $"{run}",
             $"in run {run}, {cause}, so differences of sums can reveal this site's update or totals to the server and the other sites. "
-                + "Set fixed-parties to true in the policy to refuse such jobs"
+                + "To refuse such jobs, deny their requests, and do not pass --allow-continue"
         );
     }
 }

@@ -37,7 +37,7 @@ internal static class NodeGate
             KMin = job.KMin,
             Standardizes = job.HasWeights && job.Noise is null && ModelPrefixes.HasAny(job.Model),
             HasNoise = job.Noise is not null,
-            PartiesMayVary = job is { HasWeights: true, Noise: null, HasFixedParties: false },
+            PartiesMayVary = job is { HasWeights: true, Noise: null } and ({ HasFixedParties: false } or { HasGroups: true }),
         };
     }
 

@@ -6,7 +6,8 @@ namespace DemoFl.Node.Owner;
 
 /// <summary>
 /// Keeps the digest of each run's fixed parties, one file for a run, where there is no <see cref="SiteRecord"/>: at an institution, in an
-/// embedded node, and for a job that is not compared. None is deleted, because a finished run can be resumed. Thread-safe.
+/// embedded node, and for a job that is not compared. In a run of several groups it keeps that of the node's own. None is deleted, because
+/// a finished run can be resumed. Thread-safe.
 /// </summary>
 /// <param name="ownerFolder">The node's folder; null to keep the digests for the life of the process only.</param>
 internal sealed class PartySetStore(string? ownerFolder = null)

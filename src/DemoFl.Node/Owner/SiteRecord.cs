@@ -97,6 +97,24 @@ internal sealed class SiteRecord : ISiteRecord
         }
     }
 
+    public string? AskToContinue(ValueList<NodeId> sites)
+    {
+        try
+        {
+            // The rule group-median has fixed groups of its own, which its declaration states.
+            if (!_job.AveragingKeys.Contains("rule"))
+            {
+                Guarded(() => _requests.RequireContinuing(IdsOf(sites), _job.Table?.ColumnNames ?? []));
+            }
+
+            return null;
+        }
+        catch (NoAnswerException refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
     /// <summary>Appends a job's set durably.</summary>
     public void Add(SiteSet set)
     {
@@ -104,6 +122,7 @@ internal sealed class SiteRecord : ISiteRecord
         {
             Kind = set.Kind == SiteSetKind.Fixed ? FitKind.Fixed : FitKind.Invited,
             KMin = set.KMin,
+            Groups = set.Groups.Count > 0 ? [.. set.Groups] : null,
         };
         Guarded(() => entry.AppendTo(_source.Book));
     }
@@ -116,7 +135,8 @@ internal sealed class SiteRecord : ISiteRecord
             { Kind: FitKind.Fixed } => SiteSetKind.Fixed,
             _ => SiteSetKind.Invited,
         };
-        return new SiteSet(RunOf(fit.Run), fit.Sites.Select(SiteOf), kind, fit.KMin);
+        var set = new SiteSet(RunOf(fit.Run), fit.Sites.Select(SiteOf), kind, fit.KMin) { Groups = new(fit.Groups ?? []) };
+        return fit.Groups is null || fit.Groups.Length == set.Sites.Count ? set : throw new FormatException("A site lacks its group.");
     }
 
     private static SiteSet SetOf(LoggedQuestion question)

@@ -12,7 +12,7 @@ internal enum FitKind
     /// <summary>The parties of a round on a table, or of an evaluation. The round may have summed nothing.</summary>
     Attempt,
 
-    /// <summary>The sites that a job without fixed parties has invited so far.</summary>
+    /// <summary>The sites that a job whose sums can differ has invited so far, or put in groups.</summary>
     Invited,
 
     /// <summary>A job's fixed parties.</summary>
@@ -26,6 +26,10 @@ internal enum FitKind
 internal sealed record LoggedFit(string Run, string[] Sites, bool IsEvaluation)
 {
     public FitKind Kind { get; init; }
+
+    /// <summary>The number of each site's group, if the job has several; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int[]? Groups { get; init; }
 
     /// <summary>The k_min of a job's set; 0 in an attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

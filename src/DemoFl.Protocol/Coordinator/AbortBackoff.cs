@@ -49,7 +49,7 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
             return false;
         }
 
-        bool waitsForLostParty = rules.OnPartyLost == PartyLossPolicy.Wait && question.Without is not null;
+        bool waitsForLostParty = rules.FixesParties && question.Without is not null;
         bool mayWait = backoff.WaitsForOutages || waitsForLostParty;
         bool hasNoise = rules.Noise is not null || round.Spec.Noise is not null;
         bool hasFallback = question.Until is not null || question.Without?.Then is NextStep.Ask;

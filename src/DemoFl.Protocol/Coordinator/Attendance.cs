@@ -3,7 +3,10 @@ namespace DemoFl.Protocol;
 /// <summary>Reports the parties that a round ended without. Keeps their names, which the membership forgets when they leave.</summary>
 internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyList<string> sites)
 {
+    public const string GroupIncomplete = "another party of its group was missing, and a sum covers only whole groups";
+
     private readonly Dictionary<NodeId, string> _names = [];
+    private NodeId[] _withoutGroup = [];
     private NodeId[] _disconnected = [];
     private Member[] _unkeyed = [];
 
@@ -13,8 +16,15 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
     /// <inheritdoc cref="RunParties.DoesWithout"/>
     public Func<string, bool> IsLeftOut { get; init; } = _ => false;
 
-    public void Open(RoundOrder spec)
+    public void Open(RoundOrder spec, IReadOnlyList<RecordedParty> inIncompleteGroups)
     {
+        foreach (var party in inIncompleteGroups)
+        {
+            _names.TryAdd(party.Node, party.Name);
+        }
+
+        var connectedMates = inIncompleteGroups.Select(party => party.Node).Where(party => members.Find(party) is not null);
+        _withoutGroup = [.. connectedMates.Where(party => !needsKeys || members.IsKeyed(party))];
         _disconnected =
         [
             .. _names.Keys.Where(party => members.Find(party) is null).Except(spec.Participants).OrderBy(party => party.Value),
@@ -53,6 +63,11 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         foreach (var party in _disconnected)
         {
             Report(party, OutCause.Left, "left");
+        }
+
+        foreach (var party in _withoutGroup)
+        {
+            Report(party, OutCause.GroupIncomplete, GroupIncomplete);
         }
 
         foreach (string site in _unseen)

@@ -324,6 +324,11 @@ internal sealed class CoordinatorMachine
             return;
         }
 
+        if (Phase == CoordinatorPhase.Awaiting)
+        {
+            _run.GroupNewcomers(_readiness.IsEligible, effects);
+        }
+
         bool hasNews = _candidacy.Expect(_run.NextQuestion) || input is CoordinatorInput.NodeArrived or CoordinatorInput.NodeDeparted;
         switch (Phase)
         {
@@ -410,6 +415,7 @@ internal sealed class CoordinatorMachine
             return;
         }
 
+        _run.GroupNewcomers(_readiness.IsEligible, effects);
         if (_readiness.AwaitParties(now) is { } wait)
         {
             effects.Add(new CoordinatorEffect.Report(wait));

@@ -29,12 +29,13 @@ internal sealed class CoordinatorRound
     private bool _suspectLeaders;
     private bool _hasTimedOut;
     private ImmutableArray<Seat> _silent = [];
+    private HashSet<NodeId> _withoutGroup = [];
 
     public CoordinatorRound(
         RoundOrder spec, CoordinatorRules rules, RunParties parties, LeaderSet? leaders, TimeSpan now, TimeSpan usual = default)
     {
         (Spec, _rules, _leaders, _openedAt) = (spec, rules, leaders, now);
-        (_uploads, Complaints) = (new UploadWatch(spec.Participants), new Complaints(spec.Participants));
+        (_uploads, Complaints) = (new UploadWatch(spec.Participants, spec.Groups), new Complaints(spec.Participants));
         (_parties, _rollCall) = (parties, new RoundRollCall(spec, parties));
         _deadline = now + spec.UploadDeadline;
         IsSettling = parties.IsSettling;
@@ -128,6 +129,7 @@ internal sealed class CoordinatorRound
         (NodePart.Training, _, _) when _rollCall.Holding.Contains(node) => (NodePart.In, null, null),
         (NodePart.Training, _, _) when Stage != RoundStage.Uploading => (NodePart.Out, OutCause.Late, "its update was not complete at the upload deadline"),
         (NodePart.In, _, _) when _closing?.Leaves(node) == true => (NodePart.Out, OutCause.Unheld, "its update came, but not its masks to every leader"),
+        (NodePart.In, _, _) when LacksGroup(node) => (NodePart.Out, OutCause.GroupIncomplete, Attendance.GroupIncomplete),
         var part => part,
     };
 
@@ -387,7 +389,7 @@ internal sealed class CoordinatorRound
         HasReachedCap = _patience is not null && now >= _deadline;
 
         // A leader that acknowledges nobody looks like this, too.
-        int missing = Spec.KMin - _uploads.Count;
+        int missing = Spec.KMin - _uploads.InWholeGroups;
         _silent = missing > 0 && _leaders is not null ? Complaints.Culprits(_leaders, missing, _uploads.HasUploaded) : [];
         _suspectLeaders = missing > 0 && _silent.IsEmpty;
         CloseUploads(now, effects);
@@ -395,14 +397,16 @@ internal sealed class CoordinatorRound
 
     private void CloseUploads(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        var uploaded = _uploads.Uploaded();
+        var complete = _uploads.Uploaded();
+        var uploaded = Spec.WholeGroupsOf(complete);
         if (uploaded.Count < Spec.KMin || _rollCall.HasFailed)
         {
             HadTooFew = true;
             string deserted = WasDeserted ? ", and too many parties left" : "";
             string refused = _refusal is null ? "" : $"; a party refused: {_refusal}";
-            int complete = uploaded.Count + _rollCall.Holding.Count;
-            Abort($"{complete} complete vectors, fewer than k_min = {Spec.KMin}{deserted}{refused}", _refusal);
+            int vectors = complete.Count + _rollCall.Holding.Count;
+            string lack = vectors < Spec.KMin || !Spec.HasGroups ? $"fewer than k_min = {Spec.KMin}" : "but none of a whole group";
+            Abort($"{vectors} complete vectors, {lack}{deserted}{refused}", _refusal);
             return;
         }
 
@@ -419,8 +423,11 @@ internal sealed class CoordinatorRound
             return;
         }
 
+        _withoutGroup = [.. complete.Contributions.Except(uploaded.Contributions).Select(contribution => contribution.Party)];
         Close(new RoundClosing(Spec, _rules, _parties, _leaders, Attempt.First, uploaded, _early), now, effects);
     }
+
+    private bool LacksGroup(NodeId party) => _withoutGroup.Contains(party) || _closing?.LacksGroup(party) == true;
 
     private void CloseAgain(TimeSpan now, List<CoordinatorEffect> effects) =>
         Close(new RoundClosing(Spec, _rules, _parties, _leaders, _lastAttempt!.Attempt.Next, _lastAttempt.Uploaded), now, effects);

@@ -31,6 +31,9 @@ internal enum PartyLossPolicy
 
     /// <summary>The run continues with the parties that are present, and reports those that it exposes.</summary>
     Continue = 2,
+
+    /// <summary>The parties have fixed groups of k to 2k - 1, and the run continues with the groups that are whole.</summary>
+    Groups = 3,
 }
 
 /// <summary>How leaders are watched, replaced and relieved (DESIGN section 7).</summary>
@@ -143,7 +146,10 @@ internal sealed record CoordinatorRules(
     /// <summary>The response to a change of parties; null if the run is exempt, or if its task names the parties itself.</summary>
     public PartyLossPolicy? OnPartyLost { get; init; }
 
-    /// <summary>The longest absence of a party under <see cref="PartyLossPolicy.Wait"/>. The run then ends, and can be resumed.</summary>
+    /// <summary>Whether each party keeps one group for the whole run. Under <see cref="PartyLossPolicy.Wait"/>, all are one.</summary>
+    public bool FixesParties => OnPartyLost is PartyLossPolicy.Wait or PartyLossPolicy.Groups;
+
+    /// <summary>The longest time without a whole group of fixed parties. The run then ends, and can be resumed.</summary>
     public TimeSpan PartyDeadline { get; init; } = TimeSpan.FromMinutes(30);
 
     /// <summary>

@@ -96,4 +96,7 @@ internal enum OutCause
 
     /// <summary>It was connected, but had not agreed on keys with the leaders when the round opened.</summary>
     Unkeyed,
+
+    /// <summary>It could have taken part, but another party of its group did not.</summary>
+    GroupIncomplete,
 }

@@ -20,12 +20,13 @@ internal sealed class EarlyAttempt(RoundOrder spec, LeaderSet leaders)
         effects.AddRange(leaders.Seats.Select(seat => new CoordinatorEffect.Send(seat.Holder, message)));
     }
 
-    /// <summary>Stops the leaders from waiting for a party that has declined or left.</summary>
+    /// <summary>Stops the leaders from waiting for a party that has declined or left, and for the rest of its group.</summary>
     public void Exclude(NodeId party, List<CoordinatorEffect> effects)
     {
-        if (!_isVoid && _absent.Length < ServerMessage.PartiesExpected.MaxAbsent)
+        NodeId[] excluded = spec.HasGroups ? spec.GroupOf(party) : [party];
+        if (!_isVoid && !_absent.Contains(party) && _absent.Length + excluded.Length <= ServerMessage.PartiesExpected.MaxAbsent)
         {
-            _absent = _absent.Add(party);
+            _absent = [.. _absent, .. excluded];
             Invite(effects);
         }
     }

@@ -33,6 +33,9 @@ internal abstract record Question
     /// <summary>The limit on rounds; null if aborted rounds are simply retried.</summary>
     public Expiry? Until { get; init; }
 
+    /// <summary>Whether a run in groups may ask this of only some of them.</summary>
+    public virtual bool TakesAnyGroups { get; init; }
+
     /// <summary>The number of parties to select from the eligible nodes.</summary>
     public abstract int PartiesOf(int eligible, CoordinatorRules rules);
 

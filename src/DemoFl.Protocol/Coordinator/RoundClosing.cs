@@ -14,6 +14,7 @@ internal sealed class RoundClosing(
     private LeaderReports _reports = early?.Reports ?? new(leaders);
     private EarlyAttempt? _early = early;
     private HashSet<NodeId> _left = [];
+    private HashSet<NodeId> _withoutGroup = [];
     private bool _takenUp;
     private TimeSpan? _latestSum;
 
@@ -48,6 +49,9 @@ internal sealed class RoundClosing(
 
     /// <summary>A party whose vector is complete is not in B.</summary>
     public bool Leaves(NodeId party) => _left.Contains(party);
+
+    /// <summary>Whether a party is not in B only because another of its group is not.</summary>
+    public bool LacksGroup(NodeId party) => _withoutGroup.Contains(party);
 
     public bool Awaits(Slot slot) => _reports.Awaits(Stage, slot);
 
@@ -165,14 +169,16 @@ internal sealed class RoundClosing(
             return;
         }
 
-        Intersection = new PartySet(uploaded.Contributions.Where(_reports.IsHeldByAll));
+        var held = new PartySet(uploaded.Contributions.Where(_reports.IsHeldByAll));
+        Intersection = spec.WholeGroupsOf(held);
         if (Intersection.Count < spec.KMin)
         {
             Failure = $"{Intersection.Count} parties in the intersection, fewer than k_min = {spec.KMin}";
             return;
         }
 
-        _left = [.. uploaded.Contributions.Except(Intersection.Contributions).Select(c => c.Party)];
+        _left = [.. uploaded.Contributions.Except(held.Contributions).Select(c => c.Party)];
+        _withoutGroup = [.. held.Contributions.Except(Intersection.Contributions).Select(c => c.Party)];
         Enter(RoundStage.Agreeing, Intersection.Count, effects);
         if (rules.Care.LeadersIntersect)
         {

@@ -43,7 +43,7 @@ internal sealed class RoundCourse(
         refusals.Open(spec, question);
         _round = new CoordinatorRound(spec, rules, parties, leaders.Seated, now, usual) { Refusals = refusals };
         _round.Open(effects);
-        _attendance.Open(spec);
+        _attendance.Open(spec, parties.InIncompleteGroups);
         if (spec.Path != ReleasePath.Immediate && leaders.Seated is not null)
         {
             _round.BeginEarlyAttempt(effects);

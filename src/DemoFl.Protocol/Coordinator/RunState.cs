@@ -75,9 +75,26 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     private bool Calibrates => Training?.Details?.Purpose == RoundPurpose.Calibration;
 
-    /// <summary>Parties without which the next round does not open.</summary>
-    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) =>
-        Outcome is not null || AwaitsQuestion ? [] : [.. Question.Exactly.Where(party => !isThere(party))];
+    /// <summary>Parties without which the next round does not open. Where any group will do, those of one group suffice.</summary>
+    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere)
+    {
+        if (Outcome is not null || AwaitsQuestion)
+        {
+            return [];
+        }
+
+        return Question.Exactly.IsEmpty ? runParties.MissingFromGroups(isThere) : [.. Question.Exactly.Where(party => !isThere(party))];
+    }
+
+    /// <summary>Lets newcomers form groups, but only in training: all attempts at a table's preparation have the same parties.</summary>
+    public void GroupNewcomers(Func<NodeId, bool> isEligible, List<CoordinatorEffect> effects)
+    {
+        if (Training is { IfSkipped: null })
+        {
+            runParties.GroupNewcomers(isEligible, effects);
+            _next = runParties.Bind(_next);
+        }
+    }
 
     /// <summary>When the run does without named parties that are away.</summary>
     public TimeSpan? Deadline => _absence.Deadline;
@@ -159,7 +176,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var nodes = Training?.Details is { IsGradient: true } ? members.WithoutGradients : [];
 
         // The trainer of a node outside the fixed set does not matter.
-        nodes = [.. nodes.Where(node => !runParties.IsFixed || Question.Exactly.Contains(node.Node))];
+        nodes = [.. nodes.Where(node => !runParties.IsFixed || runParties.Includes(node.Node))];
         if (nodes.Count > 0 && !_fallsBack)
         {
             string reason = $"the run uses solver sgd instead of lbfgs, because {nodes[0].Name} has a custom trainer";

@@ -75,7 +75,7 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, Coord
         }
 
         _hopelessSince = Possible < spec.KMin ? _hopelessSince ?? now : null;
-        if (uploads.Count >= spec.KMin)
+        if (uploads.InWholeGroups >= spec.KMin)
         {
             _stragglersUntil ??= openedAt + (StragglerFactor * (now - openedAt > usual ? now - openedAt : usual));
         }

@@ -1,9 +1,11 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Which parties of a round have uploaded, which never will, and, after a slot was filled anew, which the leaders can unmask again.</summary>
-internal sealed class UploadWatch(IEnumerable<NodeId> participants)
+/// <param name="participants">The round's parties.</param>
+/// <param name="groups">Their groups; none if each party counts on its own.</param>
+internal sealed class UploadWatch(IReadOnlyList<NodeId> participants, ValueList<int> groups = default)
 {
-    private readonly HashSet<NodeId> _participants = [.. participants];
+    private readonly Dictionary<NodeId, Group> _participants = GroupsOf(participants, groups);
     private readonly Dictionary<NodeId, Hash256> _uploaded = [];
     private readonly Dictionary<NodeId, (OutCause Cause, string Why)> _absent = [];
     private HashSet<NodeId>? _resealed;
@@ -12,17 +14,20 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
 
     public int Count => _uploaded.Count;
 
-    /// <summary>The parties that have uploaded or still may.</summary>
+    /// <summary>The parties of the groups whose members have all uploaded.</summary>
+    public int InWholeGroups { get; private set; }
+
+    /// <summary>The parties of the groups whose members have all uploaded or still may.</summary>
     public int Possible => _participants.Count - _lost;
 
-    /// <summary>The parties that have not declined.</summary>
+    /// <summary>The parties of the groups in which nobody has declined.</summary>
     public int Willing => _participants.Count - _declined;
 
     public int ResealedCount => _resealed?.Count ?? 0;
 
     /// <summary>Nobody is waited for any more. Asked after every upload, so the counts answer while they can.</summary>
     public bool IsComplete => _uploaded.Count + _absent.Count >= _participants.Count
-        && _participants.All(p => _absent.ContainsKey(p) || (_uploaded.ContainsKey(p) && (_resealed?.Contains(p) ?? true)));
+        && _participants.Keys.All(p => _absent.ContainsKey(p) || (_uploaded.ContainsKey(p) && (_resealed?.Contains(p) ?? true)));
 
     /// <summary>Of those that have uploaded, everyone who is still there has resealed.</summary>
     public bool IsResealed => _resealed is not { } resealed
@@ -33,23 +38,44 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
 
     public bool Add(NodeId party, Hash256 nonceHash)
     {
-        bool isNew = _participants.Contains(party) && _uploaded.TryAdd(party, nonceHash);
-        _lost -= isNew && _absent.ContainsKey(party) ? 1 : 0;
-        return isNew;
+        if (!_participants.TryGetValue(party, out var group) || !_uploaded.TryAdd(party, nonceHash))
+        {
+            return false;
+        }
+
+        group.Uploaded++;
+        InWholeGroups += group.Uploaded == group.Size ? group.Size : 0;
+        if (_absent.ContainsKey(party))
+        {
+            group.Lost--;
+            _lost -= group.Lost == 0 ? group.Size : 0;
+        }
+
+        return true;
     }
 
     /// <summary>The party will do nothing more. If it has uploaded, its vector and what its leaders hold count all the same.</summary>
     public bool Leave(NodeId party, OutCause cause, string why)
     {
-        bool isNew = _participants.Contains(party) && _absent.TryAdd(party, (cause, why));
-        _lost += isNew && !_uploaded.ContainsKey(party) ? 1 : 0;
-        _declined += isNew && cause == OutCause.Declined && !_uploaded.ContainsKey(party) ? 1 : 0;
-        return isNew;
+        if (!_participants.TryGetValue(party, out var group) || !_absent.TryAdd(party, (cause, why)))
+        {
+            return false;
+        }
+
+        if (!_uploaded.ContainsKey(party))
+        {
+            _lost += group.Lost == 0 ? group.Size : 0;
+            group.Lost++;
+            _declined += cause == OutCause.Declined && !group.HasDeclined ? group.Size : 0;
+            group.HasDeclined |= cause == OutCause.Declined;
+        }
+
+        return true;
     }
 
     /// <summary>What a node does in the round, and why it sits out if it does.</summary>
     public (NodePart Part, OutCause? Cause, string? Why) PartOf(NodeId node) =>
-        !_participants.Contains(node) ? (NodePart.Idle, null, null)
+        !_participants.ContainsKey(node) ? (NodePart.Idle, null, null)
         : _uploaded.ContainsKey(node) ? (NodePart.In, null, null)
         : _absent.TryGetValue(node, out var absence) ? (NodePart.Out, absence.Cause, absence.Why)
         : (NodePart.Training, null, null);
@@ -60,4 +86,31 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
     public void AwaitResealing() => _resealed = [];
 
     public void Resealed(NodeId party) => _resealed?.Add(party);
+
+    private static Dictionary<NodeId, Group> GroupsOf(IReadOnlyList<NodeId> parties, ValueList<int> groups)
+    {
+        Dictionary<NodeId, Group> groupOf = [];
+        foreach (var members in parties.Index().GroupBy(party => groups.Count > 0 ? groups[party.Index] : party.Index, party => party.Item))
+        {
+            var group = new Group(members.Count());
+            foreach (var party in members)
+            {
+                groupOf[party] = group;
+            }
+        }
+
+        return groupOf;
+    }
+
+    private sealed class Group(int size)
+    {
+        public int Size => size;
+
+        public int Uploaded { get; set; }
+
+        /// <summary>The members that are absent, and have not uploaded.</summary>
+        public int Lost { get; set; }
+
+        public bool HasDeclined { get; set; }
+    }
 }

@@ -31,11 +31,14 @@ internal abstract record ServerMessage
     /// <summary>To a party that is <see cref="NodeMessage.Ready"/>: this round's parties are the run's for good, so answer.</summary>
     public sealed record PartiesFixed(Round Round) : ServerMessage;
 
-    /// <summary>To a party, before a round without fixed parties: all of the job's sites, of which the round may have only some.</summary>
+    /// <summary>To a party, in a run whose rounds can differ: all of the job's sites, of which the round may have only some.</summary>
     internal sealed record SitesInvited(ValueList<NodeId> Sites) : ServerMessage
     {
         /// <summary>A larger job sends no list, since every party would get all of it again for each newcomer.</summary>
         public const int MaxSites = 256;
+
+        /// <summary>The number of each site's group, if the run has several.</summary>
+        public ValueList<int> Groups { get; init; }
     }
 
     /// <summary>For a party's owner: the run's sums can reveal its update, by individual sampling or after a change of parties.</summary>

@@ -1,8 +1,8 @@
 namespace DemoFl.Protocol;
 
 /// <summary>
-/// A party's side of <see cref="PartyLossPolicy.Wait"/>: all its vectors in a run are for one set of parties, whose sum needs every
-/// one of them. Any two sums therefore have the same honest parties or none in common, whatever the coordinator does (promise P11).
+/// A party's side of <see cref="CoordinatorRules.FixesParties"/>: all its vectors in a run are for one group, of which a sum has all or
+/// none. Its honest parties are therefore in exactly the same sums, whatever the coordinator does (promises P11 and P15).
 /// Every answer also passes the dataset's <see cref="JobSites"/>, which compares it with other runs.
 /// </summary>
 internal sealed class FixedParties
@@ -10,6 +10,7 @@ internal sealed class FixedParties
     private const string AllowsDropouts = "the round lets parties drop out, but the run has fixed parties";
     private const string Unstated = "the round does not state that its parties are fixed, so the other sites may not keep them";
     private const string OtherParties = "the round's parties differ from the run's fixed set, so two sums could reveal a party";
+    private const string OtherGroup = "the round gives this party another group than before, so two sums could reveal a party";
 
     private readonly NodeSettings _settings;
     private readonly JobSites? _sites;
@@ -26,18 +27,19 @@ internal sealed class FixedParties
     public static Hash256 DigestOf(IEnumerable<NodeId> parties) =>
         parties.Aggregate(new CanonicalWriter("demofl/v1/fixed-parties"), (writer, party) => writer.Hash(party.Value)).ToHash();
 
-    public void Invite(ValueList<NodeId> sites) => _sites?.Invite(sites);
+    public void Invite(ServerMessage.SitesInvited invitation) => _sites?.Invite(invitation);
 
     public Decline? Refusal(RoundOrder round)
     {
-        if (IsFixed(round) && round.KMin < round.Participants.Length)
+        bool needsOneGroup = _settings is { HasFixedParties: true, HasGroups: false } or { Sites.DemandsFixedParties: true };
+        if (round.HasGroups ? needsOneGroup : IsFixed(round) && round.KMin < round.Participants.Length)
         {
             return new Decline(DeclineCause.Refused, AllowsDropouts);
         }
 
-        if (_fixed is not null && _fixed != DigestOf(round.Participants))
+        if (_fixed is not null && _fixed != DigestOf(round.GroupOf(_settings.Self)))
         {
-            return new Decline(DeclineCause.Refused, OtherParties);
+            return new Decline(DeclineCause.Refused, round.HasGroups ? OtherGroup : OtherParties);
         }
 
         if (!round.HasFixedParties && _settings is { HasFixedParties: true } or { Sites.DemandsFixedParties: true })
@@ -51,7 +53,8 @@ internal sealed class FixedParties
             return null;
         }
 
-        return _sites?.Refusal(round, IsFixed(round));
+        bool mayExpose = !IsFixed(round) && !_settings.Policy.AllowsContinue;
+        return _sites?.Refusal(round, IsOneGroup(round), mayExpose);
     }
 
     /// <summary>The input for the party's round, or null. A prepared answer is held back until the set is stored.</summary>
@@ -66,7 +69,7 @@ internal sealed class FixedParties
         var passed = IsFixed(round) && _fixed is null ? AfterRollCall(input, round, effects) : input;
         if (passed is NodeInput.UpdatePrepared prepared && prepared.Round == round.Round)
         {
-            _sites?.BeforeVector(round, IsFixed(round), effects);
+            _sites?.BeforeVector(round, IsOneGroup(round), effects);
         }
 
         return passed;
@@ -78,6 +81,9 @@ internal sealed class FixedParties
     /// </summary>
     private bool IsFixed(RoundOrder round) => _settings.HasFixedParties || round.HasFixedParties || _fixed is not null;
 
+    /// <summary>Whether the request's parties are all of the job's sites. Otherwise the node goes by the invitation.</summary>
+    private bool IsOneGroup(RoundOrder round) => IsFixed(round) && !round.HasGroups;
+
     private NodeInput? AfterRollCall(NodeInput input, RoundOrder round, List<NodeEffect> effects)
     {
         switch (input)
@@ -87,8 +93,8 @@ internal sealed class FixedParties
                 effects.Add(new NodeEffect.Tell(new NodeMessage.Ready(round.Round)));
                 return null;
             case NodeInput.FromServer { Message: ServerMessage.PartiesFixed m } when m.Round == round.Round && m.Round == _held?.Round:
-                _fixed = DigestOf(round.Participants);
-                if (_sites is null)
+                _fixed = DigestOf(round.GroupOf(_settings.Self));
+                if (_sites is null || round.HasGroups)
                 {
                     effects.Add(new NodeEffect.StoreParties(_fixed.Value));
                 }

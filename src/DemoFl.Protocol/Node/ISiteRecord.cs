@@ -25,4 +25,7 @@ internal interface ISiteRecord
     /// <param name="sites">The job's sites.</param>
     /// <param name="exposed">The sites by which they differ from earlier sets; empty if only a digest differs.</param>
     string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed);
+
+    /// <summary>The same for a job whose sums go on without single sites; null if the owner has approved that for these sites.</summary>
+    string? AskToContinue(ValueList<NodeId> sites);
 }

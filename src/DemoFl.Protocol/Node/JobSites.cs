@@ -10,19 +10,34 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     private readonly List<SiteSet> _sets = [.. RecordedSets.In(record)];
     private readonly Hash256[] _digests = RecordedSets.DigestsIn(record);
     private ValueList<NodeId> _invited;
+    private ValueList<int> _invitedGroups;
 
     /// <summary>The run's recorded fixed parties, or null.</summary>
     public SiteSet? Fixed => _sets.Find(set => set.Run == run && set.Kind == SiteSetKind.Fixed);
 
     private SiteSet? Own => _sets.FindLast(set => set.Run == run && set.Kind != SiteSetKind.Query);
 
-    public void Invite(ValueList<NodeId> sites) => _invited = sites;
+    public void Invite(ServerMessage.SitesInvited invitation)
+    {
+        _invited = invitation.Sites;
+        _invitedGroups = invitation.Groups;
+    }
 
     /// <summary>The refusal of a round whose sites need the owner's approval, or null.</summary>
-    public Decline? Refusal(RoundOrder round, bool isFixed)
+    /// <param name="round">The round request.</param>
+    /// <param name="isFixed">Whether its parties are those of every round.</param>
+    /// <param name="mayExpose">Whether the run's own sums can differ by one site, and the owner has not accepted that in advance.</param>
+    public Decline? Refusal(RoundOrder round, bool isFixed, bool mayExpose)
     {
         // A sample stands for the job's sites if the server has not named them.
         var set = SetOf(round, isFixed) ?? new SiteSet(run, round.Participants, SiteSetKind.Invited, record.KMin);
+
+        // The owner decides before her first vector. A newcomer does not ask her again.
+        if (mayExpose && Own is null && record.AskToContinue(set.Sites) is { } unapproved)
+        {
+            return new Decline(DeclineCause.ChangedSites, unapproved);
+        }
+
         if (ChangeIn(set) is { } exposed && record.Ask(set.Sites, exposed) is { } reason)
         {
             return new Decline(DeclineCause.ChangedSites, reason);
@@ -57,6 +72,11 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
             return new SiteSet(run, round.Participants, SiteSetKind.Fixed, record.KMin);
         }
 
+        if (round.HasGroups && _invitedGroups.Count > 0 && !round.Participants.Except(_invited).Any())
+        {
+            return new SiteSet(run, _invited, SiteSetKind.Invited, record.KMin) { Groups = _invitedGroups };
+        }
+
         if (record.SamplesParties && _invited.Count == 0)
         {
             return null;
@@ -70,7 +90,10 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     /// <summary>The sites that a new set exposes; none if only a digest differs. Null if the set is known or far from all others.</summary>
     private ValueList<NodeId>? ChangeIn(SiteSet set)
     {
-        bool isKnown = _sets.Exists(earlier => earlier.Kind != SiteSetKind.Query && earlier.Sites == set.Sites);
+        var same = _sets.Where(earlier => earlier.Kind != SiteSetKind.Query && earlier.Sites == set.Sites);
+
+        // A total is a sum over whole groups, whatever they are.
+        bool isKnown = same.Any(earlier => set.Groups.Count == 0 || earlier.Groups == set.Groups);
         if (isKnown || _digests.Contains(FixedParties.DigestOf(set.Sites)))
         {
             return null;
@@ -79,7 +102,7 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
         // The server chooses run ids, so a set under this run's id counts too, unless it is the one that a newcomer extends.
         bool grows = set.Kind == SiteSetKind.Invited;
         var others = _sets.Where(earlier => !(grows && IsEarlierStage(earlier)));
-        var exposed = others.SelectMany(earlier => SiteSet.Exposed(earlier.Sites, set.Sites, Math.Max(earlier.KMin, set.KMin)));
+        var exposed = others.SelectMany(set.ExposedWith);
         var sites = new ValueList<NodeId>(exposed.Distinct());
         return sites.Count > 0 || HasUnnamedSet() ? sites : null;
     }

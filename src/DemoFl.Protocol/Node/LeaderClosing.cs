@@ -200,7 +200,7 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         }
 
         var common = shares.Select(s => s.Holdings.ToHashSet()).ToArray();
-        var b = new PartySet(_uploaded.Contributions.Where(c => common.All(h => h.Contains(c.Party))));
+        var b = spec.WholeGroupsOf(new PartySet(_uploaded.Contributions.Where(c => common.All(h => h.Contains(c.Party)))));
         effects.Add(new NodeEffect.Tell(new NodeMessage.HoldingsReported(spec.Round, _attempt, [.. b.Contributions.Select(c => c.Party)])));
 
         // Too few is nobody's fault: the coordinator sees it in the reports and ends the round.

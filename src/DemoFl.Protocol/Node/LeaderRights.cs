@@ -6,12 +6,17 @@ internal static class LeaderRights
     /// <summary>Without digests, two leaders could each be replaced for some parties, and release for the others.</summary>
     public const string NoReplacement = "no leader is replaced in a round with one possible set";
 
-    /// <summary>Why not to sign B, or null. Promise P6, and that B is within B_0 and this leader's own B_j.</summary>
+    /// <summary>Why not to sign B, or null. Promises P6 and P15, and that B is within B_0 and this leader's own B_j.</summary>
     public static string? Objection(PartySet b, RoundOrder spec, PartySet uploaded, MaskHoldings holdings)
     {
         if (b.Count < spec.KMin || b.Count > spec.Participants.Length)
         {
             return $"the intersection has {b.Count} parties, outside {spec.KMin} to {spec.Participants.Length}";
+        }
+
+        if (spec.WholeGroupsOf(b).Count < b.Count)
+        {
+            return "the intersection has only some parties of a group";
         }
 
         var complete = uploaded.Contributions.ToHashSet();

@@ -84,7 +84,7 @@ internal sealed class NodeMachine(NodeSettings settings, ulong entropy)
                 OnReplaced(m, now, effects);
                 break;
             case ServerMessage.SitesInvited m:
-                _parties.Invite(m.Sites);
+                _parties.Invite(m);
                 break;
             case ServerMessage.RoundOpened m when IsUnused(m.Spec.Round):
                 OnRoundOpened(m.Spec, effects);

@@ -15,6 +15,9 @@ internal sealed record NodePolicy(
     int MinLeaders = 2, int MinKMin = 3, bool AllowPlain = false, Func<RoundSpec, string?>? OwnerObjection = null,
     Func<RoundSpec, LeaderSet?, PartyRefusal?>? PartyRule = null)
 {
+    /// <summary>Whether the owner accepts, without a request, jobs whose sums go on without single sites.</summary>
+    public bool AllowsContinue { get; init; }
+
     /// <summary>Why this round is not acceptable, or null.</summary>
     public string? Objection(RoundSpec spec, LeaderSet? leaders) => OwnerObjection?.Invoke(spec) ?? Objection((RoundOrder)spec, leaders);
 
@@ -31,6 +34,7 @@ internal sealed record NodePolicy(
             return $"the leader set has {leaders?.Seats.Length ?? 0} leaders, fewer than this node's floor of {MinLeaders}";
         }
 
-        return spec.KMin < MinKMin ? $"k_min is {spec.KMin}, below this node's floor of {MinKMin}" : null;
+        int kMin = spec.FewestSummed();
+        return kMin < MinKMin ? $"k_min is {kMin}, below this node's floor of {MinKMin}" : null;
     }
 }

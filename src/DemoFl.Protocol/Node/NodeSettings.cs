@@ -9,8 +9,11 @@ internal sealed record NodeSettings(
     /// <summary>False for a node that only leads. It declines if a server selects it as a party.</summary>
     public bool HasData { get; init; } = true;
 
-    /// <summary>Whether the job was announced with <see cref="PartyLossPolicy.Wait"/>.</summary>
+    /// <summary>Whether the job was announced with <see cref="CoordinatorRules.FixesParties"/>.</summary>
     public bool HasFixedParties { get; init; }
+
+    /// <summary>Whether it was announced with <see cref="PartyLossPolicy.Groups"/>, so that those parties may be several groups.</summary>
+    public bool HasGroups { get; init; }
 
     /// <summary>The digest from this run's <see cref="NodeEffect.StoreParties"/>, also of an earlier process; or null.</summary>
     public Hash256? StoredParties { get; init; }

@@ -28,11 +28,28 @@ internal sealed class SiteSet(RunId run, IEnumerable<NodeId> sites, SiteSetKind 
     /// <summary>The sites, sorted by id.</summary>
     public ValueList<NodeId> Sites { get; } = new(sites.Distinct().OrderBy(site => site.Value));
 
+    /// <summary>The number of each of the <see cref="Sites"/>' groups; none if the job has one group, or none.</summary>
+    public ValueList<int> Groups { get; init; }
+
     /// <summary>The set's origin.</summary>
     public SiteSetKind Kind => kind;
 
     /// <summary>The job's k_min; 0 if it was not recorded.</summary>
     public int KMin => kMin;
+
+    /// <summary>The group of the site at an index of <see cref="Sites"/>.</summary>
+    public int GroupAt(int index) => Groups.Count > 0 ? Groups[index] : 0;
+
+    /// <summary>
+    /// The sites that the sums of this job and an earlier one can isolate. Their totals are held to the larger k, and their groups to
+    /// the smaller, because each job's own groups are only as large as its k.
+    /// </summary>
+    public IEnumerable<NodeId> ExposedWith(SiteSet earlier)
+    {
+        var byTotals = Exposed(earlier.Sites, Sites, Math.Max(earlier.KMin, KMin));
+        int k = earlier.KMin > 0 ? Math.Min(earlier.KMin, KMin) : KMin;
+        return Groups.Count + earlier.Groups.Count == 0 ? byTotals : byTotals.Union(new GroupCuts(earlier, this).Exposed(k));
+    }
 
     /// <summary>
     /// The sites whose part follows from sums over two sets: those in only one of them. None if there are k, which hide each other.

@@ -58,8 +58,16 @@ internal abstract record RoundOrder
     /// <summary>Whether a checksum follows the counters of every answer and every leader's sum. Tasks never see it.</summary>
     public bool HasChecksum { get; init; }
 
-    /// <summary>Whether these parties are those of every round of the run. Each of them then refuses any other set.</summary>
+    /// <summary>
+    /// Whether each party has the same group in every round of the run, and refuses any other. Without <see cref="Groups"/>, all are one.
+    /// </summary>
     public bool HasFixedParties { get; init; }
+
+    /// <summary>The number of each participant's group, in a run that has several. A sum then covers only whole groups.</summary>
+    public ValueList<int> Groups { get; init; }
+
+    /// <summary>Whether the request states <see cref="Groups"/>.</summary>
+    public bool HasGroups => Groups.Count > 0;
 
     /// <summary>The <see cref="CodeBinding.TermsOf">terms</see> of the job's training code; null if the request states none.</summary>
     internal Hash256? CodeTerms { get; init; }
@@ -123,6 +131,7 @@ internal abstract record RoundOrder
     {
         writer = HasChecksum ? writer.Text("checksum") : writer;
         writer = HasFixedParties ? writer.Text("fixed-parties") : writer;
+        writer = HasGroups ? Groups.Aggregate(writer.Text("groups").Int32(Groups.Count), (w, group) => w.Int32(group)) : writer;
         writer = CodeTerms is { } terms ? writer.Text("code-terms").Hash(terms) : writer;
         return LocksSums ? writer.Text(Path == ReleasePath.Locked ? "locked" : "immediate") : writer;
     }

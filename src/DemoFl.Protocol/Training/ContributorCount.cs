@@ -14,4 +14,10 @@ internal sealed record ContributorCount
 
     /// <summary>The figures that no party sends exactly.</summary>
     public ValueList<int> Withheld { get; init; }
+
+    /// <summary>
+    /// Whether a party that lacks a metric sends zeros for it. In a run of several groups it never does: the count is of all groups
+    /// together, and the sums with and without one group could differ by its only contributor.
+    /// </summary>
+    public bool Shows(int figure, RoundOrder round) => Shown.Contains(figure) && !round.HasGroups;
 }

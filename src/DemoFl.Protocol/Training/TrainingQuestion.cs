@@ -11,6 +11,9 @@ internal sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStag
     /// <summary>The round's details; null if the rules have no <see cref="CoordinatorRules.Options"/>.</summary>
     public RoundDetails? Details { get; init; }
 
+    /// <inheritdoc/>
+    public override bool TakesAnyGroups { get; init; } = true;
+
     /// <summary>For an evaluation round: the step to take if it cannot be completed.</summary>
     public NextStep? IfSkipped { get; init; }
 

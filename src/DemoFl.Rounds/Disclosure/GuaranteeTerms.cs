@@ -37,8 +37,11 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
     /// <summary>Whether the job has or admits more parties than a sum needs, and has no fixed groups.</summary>
     public bool PartiesMayVary { get; init; }
 
-    /// <summary>Whether the job runs under <see cref="PartyLossPolicy.Wait"/>.</summary>
+    /// <inheritdoc cref="CoordinatorRules.FixesParties"/>
     public bool HasFixedParties { get; init; }
+
+    /// <summary>Whether the job runs under <see cref="PartyLossPolicy.Groups"/>.</summary>
+    public bool HasGroups { get; init; }
 
     private bool HasLeaders => Delivery.HasLeaders && Declared.OwnLayout is null;
 
@@ -47,7 +50,11 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         Coalition[] coalitions = [.. Coalitions().OrderBy(coalition => coalition.Size)];
         string privacy = $"The smallest coalition that could read one party's update is {coalitions[0].Members}.";
         privacy += string.Concat(coalitions.Skip(1).Select(coalition => $" Another is {coalition.Members}."));
-        if (HasFixedParties)
+        if (HasFixedParties && HasGroups)
+        {
+            privacy += $" Every sum of this job covers whole groups of at least {KMin} parties, and each node keeps its group.";
+        }
+        else if (HasFixedParties)
         {
             privacy += " Every sum of this job has the same parties, and each node refuses any other set.";
         }
@@ -56,7 +63,7 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
             privacy +=
                 " If a party drops out or joins, the server alone could compare two sums. "
                 + "Warnings of that, sampling in groups and counts of contributors rely on an honest server. "
-                + "Set on-party-lost to wait, or set an epsilon.";
+                + "Set on-party-lost to groups, or set an epsilon.";
         }
 
         string? obstacle = ObstacleToRecovery();

@@ -72,7 +72,8 @@ internal sealed class LiveRun : IDisposable
         job = HostedJob.Of(job, settings, progress);
         Id = durable.Run;
         Job = job.Submission.Number;
-        WaitsForParties = job.Rules.OnPartyLost == PartyLossPolicy.Wait;
+        WaitsForParties = job.Rules.FixesParties;
+        HasGroups = job.Rules.OnPartyLost == PartyLossPolicy.Groups;
 
         var signals = new RunSignals(Id, _meter, clock, observer) { IsRestricted = job.Submission.IsRestricted };
         var hosted = HostedJob.WithBackoff(job, settings);
@@ -126,6 +127,9 @@ internal sealed class LiveRun : IDisposable
 
     /// <summary>Whether the run waits for a lost party until <c>party-deadline</c>.</summary>
     public bool WaitsForParties { get; }
+
+    /// <summary>Whether those parties are summed in groups, of which one suffices.</summary>
+    public bool HasGroups { get; }
 
     public MemberWatch Members { get; }
 

@@ -214,7 +214,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     private string? FinalRefusal(WaitAccount account, LiveRun run)
     {
         var refusing = Array.FindAll(account.Sites, site => site.IsFinal);
-        bool mayLoseSites = job.Definition.Task.HasModel && !run.WaitsForParties && run.Rounds.Committed > 0;
+        bool hasSeveralGroups = run.HasGroups && job.Description.Sites.Count >= 2 * job.Rules.KMin;
+        bool mayLoseSites = job.Definition.Task.HasModel && (!run.WaitsForParties || hasSeveralGroups) && run.Rounds.Committed > 0;
         int needed = mayLoseSites ? job.Rules.KMin : job.Rules.MinimumNodes;
         bool isHopeless = refusing is not [] && job.Description.Sites.Count - refusing.Length < needed;
         if (job.Definition.Declaration == ProjectDeclaration.Proposal)

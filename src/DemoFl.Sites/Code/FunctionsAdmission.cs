@@ -30,7 +30,7 @@ internal sealed class FunctionsAdmission(SiteSettings host, JobConsent consent, 
     /// <summary>No refusal here depends on the rows, because the owner has not approved anything yet.</summary>
     private void RequireAcceptable(JobOffer offer, FunctionsRequest request)
     {
-        if (offer.Terms is not { HasFixedParties: true, Delivery.HasLeaders: true, Noise: null })
+        if (offer.Terms is not { HasFixedParties: true, HasGroups: false, Delivery.HasLeaders: true, Noise: null })
         {
             throw Refusal("site functions need exact secure sums over a fixed set of parties, and the server has announced others");
         }

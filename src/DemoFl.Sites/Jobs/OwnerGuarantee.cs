@@ -76,13 +76,14 @@ internal sealed class OwnerGuarantee(SiteSettings host, string name, JobOffer jo
         double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
         bool hasGroups = Declarations.Find(job.Brief.Declaration) is { HasFixedGroups: true };
         bool needsEveryParty = hasGroups || selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
-        needsEveryParty |= job.Terms.HasFixedParties;
+        needsEveryParty |= job.Terms.HasFixedParties && (!job.Terms.HasGroups || parties < 2 * job.Terms.KMin);
         int namedSites = QueueKeys.SitesIn(TextOf(QueueKeys.Sites)).Length;
         var terms = new GuaranteeTerms(job.Declaration, job.Terms.Delivery, leaders, job.Terms.KMin)
         {
             IsAuthenticated = host.Trust.VouchesForKeys,
             PartiesMayVary = !hasGroups && (namedSites == 0 || namedSites > job.Terms.KMin),
             HasFixedParties = job.Terms.HasFixedParties,
+            HasGroups = job.Terms.HasGroups,
             Reseals = TextOf(LeaderKeys.OnLeaderLost.Key) != "abort",
         };
         if (_trust is { Authority: null })

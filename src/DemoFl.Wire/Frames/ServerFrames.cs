@@ -36,7 +36,11 @@ internal static class ServerFrames
         },
         ServerMessage.RoundOpened m => Opened(m.Spec, sign(m.Spec.SignatureDomain, m.Spec.Statement())),
         ServerMessage.PartiesFixed m => new Frame { PartiesFixed = new V1.RollCallStep { Round = m.Round.Value } },
-        ServerMessage.SitesInvited m => new Frame { SitesInvited = Field.Of(m.Sites.SelectMany(site => site.Value.ToArray()).ToArray()) },
+        ServerMessage.SitesInvited m => new Frame
+        {
+            SitesInvited = Field.Of(m.Sites.SelectMany(site => site.Value.ToArray()).ToArray()),
+            InvitedGroups = { m.Groups.Select(group => (uint)group) },
+        },
         ServerMessage.PartyExposed m =>
             new Frame { PartyExposed = new V1.PartyExposed { BySampling = m.BySampling, BySecondJob = m.BySecondJob } },
         ServerMessage.Paused m => new Frame { Paused = new V1.Paused { Round = m.Round.Value, Term = m.Term.Value, LostSlot = (uint)m.Lost.Index } },
@@ -105,7 +109,7 @@ internal static class ServerFrames
         Frame.FrameOneofCase.RoundOpened => Verified(frame, frame.RoundOpened.Signature.Memory, before, verify),
         Frame.FrameOneofCase.SubjectOpened => Verified(frame, frame.SubjectOpened.Signature.Memory, before, verify),
         Frame.FrameOneofCase.PartiesFixed => new ServerMessage.PartiesFixed(new Round(frame.PartiesFixed.Round)),
-        Frame.FrameOneofCase.SitesInvited => InvitationIn(frame.SitesInvited.Span),
+        Frame.FrameOneofCase.SitesInvited => InvitationIn(frame),
         Frame.FrameOneofCase.PartyExposed =>
             new ServerMessage.PartyExposed(frame.PartyExposed.BySampling) { BySecondJob = frame.PartyExposed.BySecondJob },
         Frame.FrameOneofCase.Paused => new ServerMessage.Paused(
@@ -174,14 +178,22 @@ internal static class ServerFrames
         }
     }
 
-    private static ServerMessage.SitesInvited InvitationIn(ReadOnlySpan<byte> ids)
+    private static ServerMessage.SitesInvited InvitationIn(Frame frame)
     {
+        var ids = frame.SitesInvited.Span;
         if (ids.Length % Hash256.Size != 0 || ids.Length > ServerMessage.SitesInvited.MaxSites * Hash256.Size)
         {
             throw new WireFormatException($"sites_invited must hold at most {ServerMessage.SitesInvited.MaxSites} whole ids.");
         }
 
-        return new ServerMessage.SitesInvited(new(ids.ToArray().Chunk(Hash256.Size).Select(id => new NodeId(new Hash256(id)))));
+        var sites = new ValueList<NodeId>(ids.ToArray().Chunk(Hash256.Size).Select(id => new NodeId(new Hash256(id))));
+        var groups = RoundSpecs.Groups(frame.InvitedGroups, "invited_groups");
+        if (groups.Count > 0 && (groups.Count != sites.Count || !sites.SequenceEqual(sites.Distinct().OrderBy(site => site.Value))))
+        {
+            throw new WireFormatException("invited_groups must have one group for each of sites_invited, which must be sorted.");
+        }
+
+        return new ServerMessage.SitesInvited(sites) { Groups = groups };
     }
 
     private static string Shortened(string reason) => reason.Length <= WireLimits.MaxText ? reason : reason[..WireLimits.MaxText];

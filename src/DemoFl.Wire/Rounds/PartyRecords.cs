@@ -6,7 +6,7 @@ namespace DemoFl.Wire;
 internal static class PartyRecords
 {
     /// <summary>A run that samples can have more parties than one round.</summary>
-    private const int MaxParties = 1 << 20;
+    public const int MaxParties = 1 << 20;
 
     public static V1.StoredParties? ToWire(PartyRecord? record) =>
         record is null

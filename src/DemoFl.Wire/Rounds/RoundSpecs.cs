@@ -27,6 +27,7 @@ internal static class RoundSpecs
         CloseDeadlineMs = (ulong)value.CloseDeadline.TotalMilliseconds, Signature = Field.Of(signature),
         Details = TrainingRecords.ToWire(value.Details), Checksum = value.HasChecksum, Path = (V1.SumPath)value.Path,
         FixedParties = value.HasFixedParties, CodeTerms = CodeTerms.ToWire(value.CodeTerms),
+        Groups = { value.Groups.Select(group => (uint)group) },
     };
 
     /// <summary>The spec; the caller verifies the signature.</summary>
@@ -48,8 +49,13 @@ internal static class RoundSpecs
             Details = TrainingRecords.FromWire(value.Details), HasChecksum = value.Checksum,
             Path = Field.Path(value.Path, "round_spec.path"), HasFixedParties = value.FixedParties,
             CodeTerms = CodeTerms.FromWire(value.CodeTerms, "round_spec.code_terms"),
+            Groups = Groups(value.Groups, "round_spec.groups"),
         };
     }
+
+    /// <summary>The groups of a request's participants. Their list may arrive apart, so a node's policy compares the two lengths.</summary>
+    public static ValueList<int> Groups(Google.Protobuf.Collections.RepeatedField<uint> groups, string field) =>
+        new(Field.List(groups, field, WireLimits.MaxParties, group => Field.Int(group, field, PartyRecords.MaxParties)));
 
     private static EncodingRules Encoding(V1.EncodingRules value, TrainingStage stage)
     {

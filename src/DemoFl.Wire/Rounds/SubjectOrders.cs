@@ -32,6 +32,7 @@ internal static class SubjectOrders
             Noise = ToWire(value.Noise),
             Checksum = value.HasChecksum,
             FixedParties = value.HasFixedParties,
+            Groups = { value.Groups.Select(group => (uint)group) },
             CodeTerms = CodeTerms.ToWire(value.CodeTerms),
             Path = (V1.SumPath)value.Path,
         };
@@ -100,6 +101,7 @@ internal static class SubjectOrders
         {
             HasChecksum = value.Checksum,
             HasFixedParties = value.FixedParties,
+            Groups = RoundSpecs.Groups(value.Groups, "subject_order.groups"),
             CodeTerms = CodeTerms.FromWire(value.CodeTerms, "subject_order.code_terms"),
             Path = Field.Path(value.Path, "subject_order.path"),
         };

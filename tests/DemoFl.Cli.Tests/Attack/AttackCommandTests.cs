@@ -63,8 +63,8 @@ public sealed class AttackCommandTests
     {
         var facts = await AttackCommand.Create().FactsAsync("--differencing", "--data", "generated:train=240,test=40,size=8");
         var rows = facts["results"]!.AsArray();
-        Assert.Equal([1, 0, 12, 0], rows.Select(row => (int)row!["isolated"]!));
-        Assert.Equal([true, false, true, false], rows.Select(row => (double)row!["cosine"]! > 0.9));
+        Assert.Equal([1, 0, 12, 0, 10, 0], rows.Select(row => (int)row!["isolated"]!));
+        Assert.Equal([true, false, true, false], rows.Take(4).Select(row => (double)row!["cosine"]! > 0.9));
     }
 
     [Fact]

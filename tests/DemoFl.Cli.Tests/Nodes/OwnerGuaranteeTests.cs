@@ -24,7 +24,8 @@ public sealed class OwnerGuaranteeTests : FolderTests
     [InlineData("sites=all", "lead: true", "One lost leader can be replaced")]
     [InlineData("sites=none", "lead: false", "no other node can take its slot")]
     [InlineData("k-min=3", "lead: true", "the server alone could compare two sums")]
-    [InlineData("k-min=4", "lead: true", "Set on-party-lost to wait")]
+    [InlineData("k-min=4", "lead: true", "covers whole groups of at least 4 parties")]
+    [InlineData("on-party-lost=continue", "lead: true", "Set on-party-lost to groups")]
     [InlineData("on-party-lost=wait", "lead: true", "Every sum of this job has the same parties")]
     [InlineData("k-min=4 sites=a,b,c,d,e", "lead: true", "drops out or joins")]
     public void OfJob_JobAndPolicy_DecideTheSentences(string key, string policy, string expected) =>

@@ -81,8 +81,16 @@ def round_details(details):
             + i32(details.wide_values) + counted(details.wide_tensors, i32) + counted(details.metrics, text))
 
 
+def groups_of(spec):
+    """The sets of which a sum has all or none."""
+    if not spec.groups:
+        return [set(spec.participants)] if spec.fixed_parties else []
+    return [{party for party, own in zip(spec.participants, spec.groups) if own == group} for group in set(spec.groups)]
+
+
 def switches(spec):
     return (text("checksum") * spec.checksum + text("fixed-parties") * spec.fixed_parties
+            + (text("groups") + counted(spec.groups, i32) if spec.groups else b"")
             + (text("code-terms") + spec.code_terms if spec.code_terms else b"") + (b"", text("locked"), text("immediate"))[spec.path])
 
 
@@ -331,6 +339,7 @@ class Node:
         self._confirmed = set()
         self._nonce = secrets.token_bytes(32)
         self._participants = []
+        self._group = None
         self._digests = {}
         self._leaders = None
         self._slot = None
@@ -498,9 +507,17 @@ class Node:
             return "this node needs three parties, two leaders and a checksum"
         details = spec.details
         is_training = details.purpose <= CALIBRATION and not (spec.training.stage or details.gradient or details.metrics)
-        if not (is_training and details.exact and spec.path and not spec.fixed_parties and not details.contributors.withheld):
+        if not (is_training and details.exact and spec.path and not details.contributors.withheld):
             return "this node knows only exact averaging with locked sums"
+        for group in groups_of(spec):
+            if self._identity.id in group:
+                if len(group) < 3 or self._group not in (None, group):
+                    return "this node keeps its group of at least three parties"
+                self._group = group
         return None
+
+    def _is_whole(self, parties):
+        return len(parties) >= self._spec.k_min and all(group <= parties or not group & parties for group in groups_of(self._spec))
 
     def _answer(self, spec):
         model = b"".join(
@@ -551,7 +568,7 @@ class Node:
         if not self._spec or self._signed or self._uploaded:
             return
         parties = set(self._spec.participants) - set(expected.absent)
-        if len(parties) >= self._spec.k_min and parties <= set(self._masks):
+        if self._is_whole(parties) and parties <= set(self._masks):
             self._sign(1, self._contributions(parties))
 
     def _on_holdings_asked(self, asked):
@@ -566,7 +583,7 @@ class Node:
 
     def _on_intersection_proposed(self, proposed):
         chosen = {(c.party, c.nonce_hash) for c in proposed.intersection}
-        if self._signed or len(chosen) < self._spec.k_min or not chosen <= self._uploaded:
+        if self._signed or not self._is_whole({party for party, _ in chosen}) or not chosen <= self._uploaded:
             self.tell(leader_refused={"round": proposed.round, "reason": "the intersection is not one that this leader can unmask"})
             return
         self._sign(proposed.attempt, proposed.intersection)

@@ -10,6 +10,7 @@ namespace DemoFl.Jobs.Tests;
 public sealed class PartyLossTests : FolderTests
 {
     private const string Wait = "on-party-lost=wait";
+    private const string Continue = "on-party-lost=continue";
 
     [Fact]
     public async Task Wait_PartyLostAndServerRestarted_SumsOnlyTheFixedSet()
@@ -93,7 +94,7 @@ public sealed class PartyLossTests : FolderTests
     [Fact]
     public async Task Continue_PartyFails_TellsTheAnalystAndOnlyThatOwner()
     {
-        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "parties=4", "rounds=3"));
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, Continue, "parties=4", "rounds=3"));
         federation.JoinAll(3);
         JoinWest(federation, StubTrainer.Moving((round, _) => round.Value < 2 ? StubTrainer.Step : float.NaN, 100));
 
@@ -107,14 +108,15 @@ public sealed class PartyLossTests : FolderTests
 
     [Theory]
     [InlineData("k-min=3", false, 0, PartyLossPolicy.Wait)]
-    [InlineData("rounds=3", false, 0, PartyLossPolicy.Continue)]
-    [InlineData("k-min=3 fraction=0.9", false, 0, PartyLossPolicy.Continue)]
+    [InlineData("rounds=3", false, 0, PartyLossPolicy.Groups)]
+    [InlineData("k-min=3 fraction=0.9", false, 0, PartyLossPolicy.Groups)]
     [InlineData("k-min=3 on-party-lost=continue", false, 0, PartyLossPolicy.Continue)]
     [InlineData("k-min=3", false, 1, PartyLossPolicy.Continue)]
     [InlineData("fraction=0.9", false, 1, null)]
     [InlineData("k-min=3 layout=plain", false, 0, null)]
     [InlineData("k-min=3", true, 0, null)]
     [InlineData("k-min=3 party-deadline=1m", true, 0, PartyLossPolicy.Wait)]
+    [InlineData("party-deadline=1m", true, 0, PartyLossPolicy.Groups)]
     [InlineData(Wait, true, 0, PartyLossPolicy.Wait)]
     internal void Choice_JobHostAndEarlierCommits_DecideThePolicy(string keys, bool isLocal, int commits, PartyLossPolicy? expected)
     {
@@ -123,13 +125,41 @@ public sealed class PartyLossTests : FolderTests
         Assert.Equal(expected, PartyLossChoice.Of(ExternalJob.Of(1, keys.Split(' ')), progress, isLocal));
     }
 
-    [Fact]
-    public void Make_PartyDeadlineForAnExternalModelThatDoesNotWait_IsRefused()
+    [Theory]
+    [InlineData(false, 0, PartyLossPolicy.Continue)]
+    [InlineData(false, 1, PartyLossPolicy.Continue)]
+    [InlineData(true, 0, PartyLossPolicy.Wait)]
+    [InlineData(true, 1, PartyLossPolicy.Groups)]
+    internal void Choice_StoredRun_KeepsItsRule(bool isFixed, int group, PartyLossPolicy expected)
     {
-        var refused = Assert.Throws<SettingsException>(() => ExternalJob.Of(1, "party-deadline=1m"));
+        var record = new PartyRecord(new([new RecordedParty(default, "north") { Group = group }])) { IsFixed = isFixed };
+        var progress = new RunProgress(default, default, default, 1, default, new Sharing.ClipState(0.5, 0), null, null);
+
+        Assert.Equal(expected, PartyLossChoice.Of(ExternalJob.Of(1), progress with { Parties = record }, isLocalRun: false));
+    }
+
+    [Theory]
+    [InlineData(6, 6, 60)]
+    [InlineData(6, 5, 0)]
+    [InlineData(5, 4, 40)]
+    public async Task Groups_ASiteLacksValidationData_ShowsTheMetricOnlyWithOneGroup(int sites, int validators, ulong examples)
+    {
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, $"parties={sites}", "rounds=1", "evaluate-every=1"));
+        federation.JoinAll(Enumerable.Range(0, sites).Select(site => new ValidatingTrainer(10, MetricSource.Training, site < validators)));
+
+        await federation.CompleteAsync();
+
+        Assert.Equal(examples, Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Evaluated>()).Totals.Evaluated);
+        Assert.Equal(examples == 0, SubjectsOf(federation, "metric-withheld").Contains("loss"));
+    }
+
+    [Fact]
+    public void Make_PartyDeadlineForAJobThatDoesNotWait_IsRefused()
+    {
+        var refused = Assert.Throws<SettingsException>(() => ExternalJob.Of(1, Continue, "party-deadline=1m"));
 
         Assert.Contains("the job waits for no party", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(TimeSpan.FromMinutes(1), ExternalJob.Of(1, Wait, "party-deadline=1m").Rules.PartyDeadline);
+        Assert.Equal(TimeSpan.FromMinutes(1), ExternalJob.Of(1, "party-deadline=1m").Rules.PartyDeadline);
     }
 
     private static IEnumerable<string> SubjectsOf(Federation federation, string code) =>

@@ -32,8 +32,8 @@ internal static class FederationCommand
     public static IEnumerable<string> OfNode(ProcessGroup federation, FederationIdentities identities, string name, params IEnumerable<Uri> servers)
     {
         IEnumerable<string> training = federation.Plan.Exact
-            ? ["--trainer", federation.Trainer.Address, "--dither=none"]
-            : ["--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
+            ? ["--allow-continue", "--trainer", federation.Trainer.Address, "--dither=none"]
+            : ["--allow-continue", "--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
         training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training;
         return
         [
@@ -61,6 +61,9 @@ internal static class FederationCommand
         {
             ["parties"] = Text(plan.Nodes), ["processes"] = Text(plan.Nodes), ["rounds"] = Text(plan.Rounds), ["leaders"] = Text(plan.Leaders), ["seed"] = "7",
             ["election-window"] = "100ms", ["upload-deadline"] = "20s", ["close-deadline"] = "10s", ["tenure"] = "0",
+
+            // Most scenarios check that a fault costs only the party that it strikes.
+            ["on-party-lost"] = "continue",
         };
         if (plan.Exact)
         {

@@ -2,18 +2,19 @@ using System.Diagnostics;
 
 namespace DemoFl.Chaos.Scenarios;
 
-/// <summary>A leader's process ends while the parties of a round train.</summary>
+/// <summary>A leader's process ends while the parties of a round train. They are summed in two groups, as by default.</summary>
 internal sealed class KillLeader : IScenario
 {
     public string Name => "kill-leader";
 
     public string Did => "SIGKILL to the process of a leader while all parties train; it is started again with its key";
 
-    public string Expected => "another node takes its slot, the round is committed, nobody trains twice in it, and the next round has the killed node in it";
+    public string Expected => "another node takes its slot, the round is committed without its group, nobody trains twice in it, and the next round has the killed node in it";
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        await using var federation = await ProcessFederation.StartAsync(workshop, new FederationPlan { Clips = false }, cancellation);
+        var plan = new FederationPlan { Clips = false, Job = new Dictionary<string, string> { ["on-party-lost"] = "groups" } };
+        await using var federation = await ProcessFederation.StartAsync(workshop, plan, cancellation);
         await federation.CommitAsync(0, cancellation);
         ulong round = await federation.HoldTrainingAsync(cancellation);
         string leader = federation.Leaders[0];
@@ -27,7 +28,7 @@ internal sealed class KillLeader : IScenario
         await federation.WholeCommitAsync(from, cancellation, round + 1);
         var facts = federation.Facts();
         int again = federation.Nodes.Count(n => federation.Trainer.CallsOf(n, round) > 1);
-        bool ok = facts.AreRight && commit.Round == round && again == 0;
+        bool ok = facts.AreRight && commit.Round == round && commit.Number("intersection") == plan.Nodes / 2 && again == 0;
         federation.Succeeded(ok);
         return
         [

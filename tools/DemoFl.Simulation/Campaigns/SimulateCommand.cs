@@ -27,11 +27,12 @@ internal static class SimulateCommand
         var consensus = new Option<bool>("--consensus") { Description = "Institutions without a server that agree, instead of whole federations" };
         var ledger = new Option<bool>("--ledger") { Description = "Holders that keep a ledger, instead of whole federations" };
         var jobs = new Option<bool>("--jobs") { Description = "Services that run several jobs on the same sites" };
+        var groups = new Option<bool>("--groups") { Description = "Two jobs whose sums cover whole groups" };
         var outages = new Option<bool>("--outages") { Description = "Jobs with rounds of 30 minutes and long outages: the training time lost" };
         var digests = new Option<bool>("--digests") { Description = "Print the hash of each seed's trace, to compare two commits" };
         var command = new RootCommand("Runs whole federations in virtual time, with everything going wrong, and checks every promise after every step.")
         {
-            seeds, minutes, seed, trace, threads, goOn, shrink, json, consensus, ledger, jobs, outages, digests,
+            seeds, minutes, seed, trace, threads, goOn, shrink, json, consensus, ledger, jobs, groups, outages, digests,
         };
         seeds.Validators.Add(r =>
         {
@@ -44,6 +45,7 @@ internal static class SimulateCommand
         {
             var subject = parsed.GetValue(consensus) ? Subject.Consensus : parsed.GetValue(ledger) ? Subject.Ledger : Subject.Federation;
             subject = parsed.GetValue(jobs) ? Subject.Service : subject;
+            subject = parsed.GetValue(groups) ? Subject.Groups : subject;
             if (parsed.GetValue(seed) is { } one)
             {
                 return RunOne(subject, one, parsed.GetValue(trace));

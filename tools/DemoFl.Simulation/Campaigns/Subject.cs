@@ -12,6 +12,9 @@ internal sealed record Subject(string Flag, Func<ulong, Trace?, ISimulated> Run,
     /// <summary>A service has at most five small jobs, and is not shrunk.</summary>
     public static readonly Subject Service = new(" --jobs", ServiceSimulations.Run, (failing, _) => failing);
 
+    /// <summary>A history has at most two jobs, and is not shrunk.</summary>
+    public static readonly Subject Groups = new(" --groups", GroupSimulations.Run, (failing, _) => failing);
+
     public static readonly Subject Consensus = new(
         " --consensus", (seed, trace) => ConsensusSimulations.Run(ConsensusScenario.From(seed), trace),
         (failing, budget) => new ConsensusShrinker(budget).Shrink((SimulatedCluster)failing));

@@ -102,7 +102,7 @@ internal sealed class Federation
         Promises.AtEnd();
         var finished = Server.Finished ?? new CoordinatorEffect.Finish(false, "an evil server goes on for ever");
         int gone = Population.LeftForGood;
-        bool isRefused = Scenario.Job is { Requested.Count: > 0 };
+        bool isRefused = Scenario is { Job.Requested.Count: > 0 } or { Groups.History: { HasAsked: true, OwnersAgree: false } };
         Promise.Require(finished.Succeeded || isRefused || !Scenario.MustSucceed(gone), $"L4: the run failed: {finished.Reason}");
         Promise.Require(!finished.Succeeded || !Scenario.MustFail || Scenario.Evil is not null, "P6: the run succeeded without enough parties");
         if (finished.Reason.Contains("did not evaluate", StringComparison.Ordinal))

@@ -52,6 +52,7 @@ internal sealed class NodeHost
             settings = resident.Site?.Equip(settings, job) ?? settings;
         }
 
+        settings = federation.Scenario.Groups?.Equip(settings, resident, federation.Scenario.Rules) ?? settings;
         _isPromisedFixedParties = settings.HasFixedParties && federation.Scenario is { Evil: not null, Job: null };
         KeepsRecord = settings.Sites is not null;
         _machine = new NodeMachine(settings, randomness.Next());
@@ -258,7 +259,8 @@ internal sealed class NodeHost
                 Resident.Site?.Digests.Add(_federation.Scenario.Rules.Run, new StoredDigest(m.Digest, Resident.Site.IsUpgraded));
                 break;
             case NodeEffect.RecordSites m:
-                Resident.Site!.Entries.Add(m.Set);
+                Resident.Site?.Entries.Add(m.Set);
+                _federation.Scenario.Groups?.History.OnRecorded(Resident.Id, m.Set);
                 break;
             case NodeEffect.PrepareUpdate m:
                 Resident.Site?.BeforeAnswer(_federation.Scenario.Job!, m.Spec);

@@ -169,7 +169,11 @@ internal sealed class ServerHost
         if (_streams.TryGetValue(to.Value, out var stream))
         {
             message = _federation.Scenario.Job?.As(message, stream.Node.Resident.Site) ?? message;
-            _federation.SendOnStream(stream, message is ServerMessage.Beat ? stream.BeatDown : stream.Down, () => stream.Node.Hear(message));
+            var link = message is ServerMessage.Beat ? stream.BeatDown : stream.Down;
+            foreach (var sent in _federation.Scenario.Groups?.As(message, victim: _federation.Population.Residents[0].Id) ?? [message])
+            {
+                _federation.SendOnStream(stream, link, () => stream.Node.Hear(sent));
+            }
         }
     }
 

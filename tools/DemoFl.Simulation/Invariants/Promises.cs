@@ -47,6 +47,8 @@ internal sealed class Promises
 
     private ServiceJob? Job => _federation.Scenario.Job;
 
+    private GroupPlan? Groups => _federation.Scenario.Groups;
+
     private bool IsHonest => _federation.Scenario.Evil is null;
 
     public void OnStart(CoordinatorProgress progress, Hash256 model)
@@ -154,6 +156,7 @@ internal sealed class Promises
             _parties.OnSubmitted(party, submit, masks);
             Training.OnSubmitted(party, submit);
             _run?.OnSubmitted(party, submit.Spec);
+            Groups?.History.OnSubmitted(party.Resident, submit.Spec, Groups.Attack);
             Job?.Promises.OnSubmitted(Job, party, submit.Spec);
             _views?.OnSubmitted(party, submit, masks);
             _code?.OnSubmitted(party, masks);
@@ -168,6 +171,7 @@ internal sealed class Promises
             _sums.OnReleased(leader, release);
             _averaging.OnReleased(release);
             _run?.OnReleased(release);
+            Groups?.History.OnReleased(release);
             Job?.Promises.OnReleased(Job, release);
             _views?.OnReleased(release, of);
             _code?.OnReleased(release.Spec.Round, of.Select(term => term.Mask));

@@ -59,6 +59,8 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
 
         public bool IsStrict => false;
 
+        public string? AskToContinue(ValueList<NodeId> sites) => null;
+
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
         {
             if (site.Approved.Contains(sites))

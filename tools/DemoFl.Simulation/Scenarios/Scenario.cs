@@ -63,6 +63,9 @@ internal sealed record Scenario(
     /// <summary>Set if the run is one of a service's jobs.</summary>
     public ServiceJob? Job { get; init; }
 
+    /// <summary>Set if the run is one of a history in groups.</summary>
+    public GroupPlan? Groups { get; init; }
+
     /// <summary>Null if no node locks its sum.</summary>
     public LockPlan? Locks { get; init; }
 
@@ -71,6 +74,9 @@ internal sealed record Scenario(
 
     /// <summary>Null unless the sites may settle.</summary>
     public SettlePlan? Settles { get; init; }
+
+    /// <summary>Whether no party, link or server fails.</summary>
+    public bool IsCalm => Swarm == Swarm.None && Diligent == Nodes;
 
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
@@ -89,6 +95,11 @@ internal sealed record Scenario(
     /// <summary>Even if every unreliable party were selected, enough others are.</summary>
     public bool MustSucceed(int leftForGood)
     {
+        if (Groups is not null)
+        {
+            return Groups.Attack == GroupAttack.None && GroupPlan.KeepsAGroup(this, leftForGood);
+        }
+
         int fewest = Nodes - LateJoiners - leftForGood;
         int selected = Math.Max((int)Math.Ceiling(fewest * Rules.Fraction), Math.Min(Rules.KMin, fewest));
         bool waitsInVain = (Rules.OnPartyLost == PartyLossPolicy.Wait || Settles is not null) && leftForGood > 0;
@@ -112,7 +123,7 @@ internal sealed record Scenario(
     /// <summary>Once healed, a run that can succeed does so soon; one that cannot gives up.</summary>
     public TimeSpan LongestRun => Swarm.HealedAt + (Outages?.Outages.Max(o => o.Begins + o.Length) ?? TimeSpan.Zero) + (LongestRound
         * (Sums + (MustSucceed(0) ? LostRounds : Sums * Rules.MaxConsecutiveAborts)))
-        + (Rules.OnPartyLost == PartyLossPolicy.Wait || Settles is not null ? Rules.PartyDeadline : TimeSpan.Zero);
+        + (Rules.FixesParties || Settles is not null ? Rules.PartyDeadline : TimeSpan.Zero);
 
     /// <summary>An exact round may follow a calibration or an overflow, and precede an evaluation.</summary>
     private int Sums => Rules.AllRounds * (Exact is null ? 1 : 3);
@@ -125,6 +136,7 @@ internal sealed record Scenario(
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
         + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
         + (Parties is null ? "" : $"\n  {Parties}")
+        + (Groups is null ? "" : $"\n  {Groups}")
         + (Locks is null ? "" : $"\n  {Locks}")
         + (Settles is null ? "" : $"\n  {Settles} of {Rules.Sites.Count} sites")
         + (Code is null ? "" : $"\n  {Code}")

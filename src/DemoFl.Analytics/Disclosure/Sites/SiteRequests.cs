@@ -57,7 +57,27 @@ internal sealed class SiteRequests(OwnerTableSource source)
         }
     }
 
-    /// <summary>The same for site functions, which have no epsilon. The request has the terms of that for training.</summary>
+    /// <summary>Requires approval of training with these parties under <c>on-party-lost: continue</c>.</summary>
+    /// <exception cref="NoAnswerException">The approval is missing.</exception>
+    public void RequireContinuing(string[] parties, string[] columns)
+    {
+        const string Rule = "training that goes on without a lost site reveals that site's update; leave on-party-lost out";
+        var finding = new RequestFinding(
+            Risk.High,
+            "The job goes on if a site drops out or joins. The sums before and after then show that site's own update and metrics to the "
+                + "analyst, the server and the other sites.",
+            "Deny and ask for the job without on-party-lost: continue, unless they may see your site's own figures."
+        );
+        var request = RequestOf(parties, "training that continues without a lost site") with
+        {
+            Title = $"training that continues without a lost site, among {parties.Length} sites",
+            Details = [$"It is held back: {Rule}.", $"An approval covers all such training with {NamesOf(parties)}."],
+            Summary = new(finding, DisclosurePreview.Uncounted, columns),
+        };
+        source.Consent.Await(request, Rule);
+    }
+
+    /// <summary>Requires approval of site functions with a changed set. The request has the terms of that for training.</summary>
     /// <inheritdoc cref="Require" path="/exception"/>
     public void RequireForFunctions(string[] parties, string[] exposed)
     {

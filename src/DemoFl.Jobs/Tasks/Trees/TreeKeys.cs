@@ -70,8 +70,8 @@ internal static class TreeKeys
         "30m",
         TimeSpan.FromSeconds(1),
         TimeSpan.FromHours(24),
-        "trees, on-party-lost wait and rule group-median: how long a party may be absent before the run ends with its model so far, "
-            + "or continues without its group; parties cannot be substituted"
+        "trees, on-party-lost groups or wait, and rule group-median: how long a needed party may be absent before the run ends with its "
+            + "model so far, or group-median continues without its group; parties cannot be substituted"
     );
 
     public static readonly KeyGroup Group = new(

@@ -12,6 +12,7 @@ internal sealed class DifferencingAttack
 
     private const int Rounds = 60;
     private const int LossAfter = 30;
+    private const int DropoutPercent = 10;
 
     private readonly Row[] _rows;
 
@@ -20,22 +21,30 @@ internal sealed class DifferencingAttack
         string[] job = [$"data={data}", $"model={model}", "partition=dirichlet-equal:0.3", $"rounds={Rounds}", "lr=0.01"];
         var four = JobFile.Read(null, [.. job, "parties=4"]);
         var twelve = JobFile.Read(null, [.. job, "parties=12", "fraction=0.5"]);
+        var ten = JobFile.Read(null, [.. job, "parties=10"]);
         _rows =
         [
             Attack("1 of 4 sites is lost", "continue", four, PartyLossPolicy.Continue, isCure: false),
             Attack("1 of 4 sites is lost", "wait", four, PartyLossPolicy.Wait, isCure: true),
             Attack("12 sites, fraction 0.5", "individually", twelve, policy: null, isCure: false),
-            Attack("12 sites, fraction 0.5", "in groups", twelve, PartyLossPolicy.Continue, isCure: true),
+            Attack("12 sites, fraction 0.5", "in groups", twelve, PartyLossPolicy.Groups, isCure: true),
+            Attack("10 sites, 10 % drop out", "continue", ten, PartyLossPolicy.Continue, isCure: false),
+            Attack("10 sites, 10 % drop out", "groups", ten, PartyLossPolicy.Groups, isCure: true),
         ];
 
         Row Attack(string scene, string rule, JobValues values, PartyLossPolicy? policy, bool isCure)
         {
-            var run = new ObservedRun(values, policy) { LossAfter = values.Fraction == 1 ? LossAfter : null };
+            var run = new ObservedRun(values, policy)
+            {
+                LossAfter = ReferenceEquals(values, four) ? LossAfter : null,
+                DropoutPercent = ReferenceEquals(values, ten) ? DropoutPercent : 0,
+            };
             double accuracy = run.Play(cancellation);
 
             // Updates drift, so a loss shows best in the two sums around it.
             var used = run.LossAfter is null ? run.Rounds : run.Rounds.GetRange(LossAfter - 1, 2);
-            return new Row(scene, rule, Reconstruction.Of(used, values.Parties), accuracy, run.HasWarned, isCure);
+            double summed = run.Rounds.Average(round => round.Count) / values.Parties;
+            return new Row(scene, rule, Reconstruction.Of(used, values.Parties), summed, accuracy, run.HasWarned, isCure);
         }
     }
 
@@ -45,10 +54,11 @@ internal sealed class DifferencingAttack
     public void Write(TextWriter output)
     {
         output.WriteLine($"Sites with non-IID data train for {Rounds} rounds. The adversary has only the sums and their parties.\n");
-        var table = new TextTable("run", "rule", "sites isolated", "best cosine", "accuracy", "warned");
+        var table = new TextTable("run", "rule", "sites isolated", "best cosine", "share summed", "accuracy", "warned");
         foreach (var row in _rows)
         {
-            table.Add(row.Scene, row.Rule, $"{row.Found.Isolated}", Shown(row.Found.Cosine), Shown(row.Accuracy), row.Warns ? "yes" : "no");
+            string warned = row.Warns ? "yes" : "no";
+            table.Add(row.Scene, row.Rule, $"{row.Found.Isolated}", Shown(row.Found.Cosine), Shown(row.Summed), Shown(row.Accuracy), warned);
         }
 
         table.Write(output);
@@ -57,7 +67,8 @@ internal sealed class DifferencingAttack
 
             The sums are solved for each site's mean update by least squares. Where no site is isolated, the estimate is the mean of
             its group or of all sites, and the cosine is that mean's similarity to one member. With on-party-lost set to wait, the run
-            waits until the site returns. A server samples in groups, and a local run individually.
+            waits until the site returns. With groups, a server's default, a round does without the whole group of a site that drops out.
+            A local run samples individually.
 
             """
         );
@@ -73,11 +84,12 @@ internal sealed class DifferencingAttack
             ["rule"] = row.Rule,
             ["isolated"] = row.Found.Isolated,
             ["cosine"] = row.Found.Cosine,
+            ["summed"] = row.Summed,
             ["accuracy"] = row.Accuracy,
             ["warned"] = row.Warns,
         };
 
     private static string Shown(double value) => value.ToString("0.000", CultureInfo.InvariantCulture);
 
-    private sealed record Row(string Scene, string Rule, Reconstruction Found, double Accuracy, bool Warns, bool IsCure);
+    private sealed record Row(string Scene, string Rule, Reconstruction Found, double Summed, double Accuracy, bool Warns, bool IsCure);
 }

@@ -19,8 +19,8 @@ internal sealed class ObservedRun
     private readonly float[] _model;
     private readonly List<Site> _sites = [];
     private readonly Queue<CoordinatorInput> _inputs = new();
+    private readonly Dictionary<int, long> _examples = [];
     private Dictionary<int, double[]> _updates = [];
-    private long _examples;
 
     /// <param name="values">The job.</param>
     /// <param name="policy">Null to draw parties individually and in silence, as a local run does.</param>
@@ -40,6 +40,9 @@ internal sealed class ObservedRun
 
     /// <summary>The last site leaves after so many rounds, and returns only if the run waits for it; null if it stays.</summary>
     public int? LossAfter { get; init; }
+
+    /// <summary>The chance of each site to miss a round, from 0 to 100.</summary>
+    public int DropoutPercent { get; init; }
 
     /// <summary>For each round, the updates in its sum by site index, weighted by their examples.</summary>
     public List<Dictionary<int, double[]>> Rounds { get; } = [];
@@ -73,7 +76,7 @@ internal sealed class ObservedRun
                 _inputs.Enqueue(new CoordinatorInput.ClosingPrepared(m.Spec.Round, m.Attempt));
                 break;
             case CoordinatorEffect.CommitRound m:
-                Commit(m.Spec.Round);
+                Commit(m.Spec.Round, m.Intersection);
                 break;
             case CoordinatorEffect.Report { Event: CoordinatorEvent.WaitingForParties }:
                 Arrive(_sites[^1]);
@@ -87,25 +90,34 @@ internal sealed class ObservedRun
     private void Train(RoundSpec round, CancellationToken cancellation)
     {
         _updates = [];
-        _examples = 0;
+        var dropouts = new SplitMix64(round.Round.Value);
         foreach (var (index, site) in _sites.Index().Where(site => round.Participants.Contains(site.Item.Id)))
         {
+            if (dropouts.Below(100) < DropoutPercent)
+            {
+                var outage = new Decline(DeclineCause.TrainerUnreachable, "its trainer cannot be reached");
+                _inputs.Enqueue(new CoordinatorInput.NodeSaid(site.Id, outage.ToMessage(round.Round)));
+                continue;
+            }
+
             float[] trained = [.. _model];
             long examples = site.Party.Answer(trained, round, site.Name, Processors, cancellation).SampleCount;
             _updates[index] = [.. trained.Zip(_model, (after, before) => (double)examples * (after - before))];
-            _examples += examples;
+            _examples[index] = examples;
             _inputs.Enqueue(new CoordinatorInput.VectorReceived(site.Id, round.Round, NonceHash: default));
         }
     }
 
-    private void Commit(Round round)
+    private void Commit(Round round, PartySet summed)
     {
-        Rounds.Add(_updates);
-        foreach (double[] update in _updates.Values)
+        var updates = _updates.IntersectBy(summed.Contributions.Select(c => c.Party), update => _sites[update.Key].Id).ToDictionary();
+        long examples = updates.Keys.Sum(site => _examples[site]);
+        Rounds.Add(updates);
+        foreach (double[] update in updates.Values)
         {
             for (int i = 0; i < _model.Length; i++)
             {
-                _model[i] += (float)(update[i] / _examples);
+                _model[i] += (float)(update[i] / examples);
             }
         }
 

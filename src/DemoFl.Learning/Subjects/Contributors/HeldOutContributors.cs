@@ -27,7 +27,7 @@ internal static class HeldOutContributors
             return;
         }
 
-        if (!count.Shown.Contains(Figure))
+        if (!count.Shows(Figure, order))
         {
             // The carries of 32 bits do not reach the mark.
             RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(sums));
@@ -37,7 +37,7 @@ internal static class HeldOutContributors
         sums[0] += 1L << MarkShift;
     }
 
-    /// <summary>Removes the marks, and clears the sums of fewer than k contributors. Returns the number of contributors.</summary>
+    /// <summary>Removes the marks, and clears the sums that are withheld. Returns the number of contributors.</summary>
     /// <param name="order">The round request.</param>
     /// <param name="sums">The aggregate.</param>
     /// <param name="parties">The parties in it.</param>
@@ -58,7 +58,7 @@ internal static class HeldOutContributors
 
         sums[0] -= marked << MarkShift;
         long contributors = parties - marked;
-        if (contributors < kMin)
+        if (contributors < kMin || (marked > 0 && order.HasGroups))
         {
             sums.Clear();
         }

@@ -32,8 +32,9 @@ internal sealed class MetricContributors
             long lacking = lanes.PartiesLacking(figure);
             long contributors = lanes.CountedParties - lacking;
 
-            bool hasEnough = contributors >= rules.KMin;
-            bool isHidden = lacking > 0 && !(hasEnough && asked.Shown.Contains(figure));
+            bool needsAll = spec.HasGroups && lacking > 0;
+            bool hasEnough = contributors >= rules.KMin && !needsAll;
+            bool isHidden = lacking > 0 && !(hasEnough && asked.Shows(figure, spec));
 
             // One sample says nothing about the next, and exactly k parties can spare none.
             if (hasEnough && sum.Parties > rules.KMin && (rules.Fraction == 1 || isEvaluation))
@@ -48,7 +49,11 @@ internal sealed class MetricContributors
             // An untrained model can leave a party without a correct answer, or a metric without a case.
             bool isCertain = figure == TrainingLanes.LossFigure || isEvaluation || spec.Details.Index >= spec.Details.Rounds;
             bool isKnownFromTraining = isEvaluation && ofTraining.Contains(NameOf(figure, spec));
-            if (isReported)
+            if (isReported && needsAll)
+            {
+                _diagnostics.Add(ExplainInGroups(NameOf(figure, spec), isCertain));
+            }
+            else if (isReported)
             {
                 _diagnostics.Add(Explain(NameOf(figure, spec), isTooFew: !hasEnough && isCertain));
             }
@@ -154,6 +159,13 @@ internal sealed class MetricContributors
         var code = isCertain ? TrainingCodes.MetricWithheld : TrainingCodes.MetricUncounted;
         return code.Of(name, $"a round has no '{name}', because no party reports it with a count above 0. Ask the owners for the cause");
     }
+
+    private static Diagnostic ExplainInGroups(string name, bool isCertain) =>
+        (isCertain ? TrainingCodes.MetricWithheld : TrainingCodes.MetricUncounted).Of(
+            name,
+            $"a round has no '{name}', because a party lacks it: sums with and without its group could reveal the figures of the "
+                + "others in it. Let every trainer report it with a count above 0, or set on-party-lost to wait"
+        );
 
     /// <summary>Only a note, because a party without any case of a metric leaves the pooled figure right.</summary>
     private static Diagnostic ExplainPartial(string name)

@@ -43,6 +43,12 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
                 + "differs from an earlier job's. Run the job again with all its sites"
         );
 
+    private static Diagnostic GroupLacksRows =>
+        TrainingCodes.EvaluationWithheld.Of(
+            "the evaluation is withheld: a site has evaluated no rows, so sums with and without its group could reveal the figures of the "
+                + "others in it. Hold out rows at every site, or set on-party-lost to wait"
+        );
+
     private bool ScreensCategories => Level is null or ProtectionLevel.Strict;
 
     private FederatedAveraging Averaging => new(rules, model, heldOut, model.Layout) { Strategy = Strategy };
@@ -198,6 +204,11 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
             return history.Validators >= rules.KMin ? SitesChanged : FewHoldOut;
         }
 
+        if (order.HasGroups && contributors > 0 && contributors < parties)
+        {
+            return GroupLacksRows;
+        }
+
         return new FederatedMetrics(task.Objective).RemoveRareAuc(sum, contributors, rules.KMin)
             ? TrainingCodes.AucWithheld.Of("the evaluation has no AUC, because fewer than k-min sites hold out rows of several classes")
             : null;
@@ -239,7 +250,7 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
         var metrics = new FederatedMetrics(task.Objective);
         var question = CountingQuestion(Evaluation, state, metrics.Length);
         bool hidesSites = rules.OnPartyLost is not null && history.Validators > 0;
-        return new(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null });
+        return new(question with { TakesAllUntil = hidesSites ? history.ModelRound.Next.Next : null, TakesAnyGroups = true });
     }
 
     /// <summary>A question whose round also counts its contributors, if it has leaders.</summary>

@@ -116,7 +116,7 @@ internal sealed partial class TrainingLanes
         {
             bool isLacking = !Contributes(result, figure);
             Add(MarkOf(figure), isLacking ? 1 : 0);
-            bool isHidden = count.Withheld.Contains(figure) || (isLacking && !count.Shown.Contains(figure));
+            bool isHidden = count.Withheld.Contains(figure) || (isLacking && !count.Shows(figure, spec));
             if (isHidden && spec.Purpose != RoundPurpose.Calibration)
             {
                 foreach (var bits in BitsOf(figure))

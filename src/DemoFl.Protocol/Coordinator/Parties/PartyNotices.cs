@@ -22,7 +22,7 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
         {
             string text =
                 $"the parties changed between two sums, so their difference can reveal the update or totals of {party.Name}. "
-                + "To prevent that, set on-party-lost to wait without a fraction, or set an epsilon";
+                + "To prevent that, leave on-party-lost out, or set an epsilon";
             Warn(TrainingCodes.PartyExposed.Of(party.Name, text), effects);
             TellOwner(party.Node, record, effects);
         }
@@ -42,6 +42,14 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
             string text =
                 "parties are sampled individually, so the sums of several rounds can reveal each party's update. "
                 + $"Sampling in groups needs {2 * rules.KMin} parties and no sampling weights; otherwise leave fraction at 1";
+            Warn(TrainingCodes.SamplingExposes.Of(text), effects);
+        }
+
+        if (record.HasGroups && record.Parties.Count < 2 * rules.KMin && rules.Fraction < 1)
+        {
+            string text =
+                $"every round takes all {record.Parties.Count} parties in spite of fraction, because samples of them would reveal each "
+                + $"party's update. Sampling in groups needs {2 * rules.KMin} parties; otherwise leave fraction at 1";
             Warn(TrainingCodes.SamplingExposes.Of(text), effects);
         }
 
@@ -88,6 +96,7 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
                     ? $"{member.Name} is left out, because its custom trainer cannot take part in an exact fit. "
                         + "To include it, start a new job with on-party-lost: continue, which then trains by SGD"
                     : $"{member.Name} is left out, because the job's roll call has fixed the parties without it";
+            text += record.HasGroups ? $". It takes part once {rules.KMin} newcomers can form a group" : "";
             Warn(TrainingCodes.PartyLeftOut.Of(member.Name, text), effects);
         }
 

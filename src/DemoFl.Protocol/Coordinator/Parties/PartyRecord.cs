@@ -4,8 +4,11 @@ namespace DemoFl.Protocol;
 /// <param name="Parties">The fixed set, or else every party that has a group or has been in a sum.</param>
 internal sealed record PartyRecord(ValueList<RecordedParty> Parties)
 {
-    /// <summary>Whether every sum is over exactly these parties.</summary>
+    /// <summary>Whether every sum is over exactly these parties, or over whole groups of them if they have groups.</summary>
     public bool IsFixed { get; init; }
+
+    /// <summary>Whether the run has begun under <see cref="PartyLossPolicy.Groups"/>.</summary>
+    public bool HasGroups => IsFixed && Parties is [{ Group: > 0 }, ..];
 
     /// <summary>Whether parties have been sampled individually, so that all count as exposed.</summary>
     public bool IsSampledIndividually { get; init; }
@@ -60,7 +63,7 @@ internal sealed record PartyRecord(ValueList<RecordedParty> Parties)
 /// <param name="Name">Its name, for messages while it is absent.</param>
 internal sealed record RecordedParty(NodeId Node, string Name)
 {
-    /// <summary>The group with which the party is sampled; 0 for none.</summary>
+    /// <summary>The group with which the party is summed, or only sampled if the record is not fixed; 0 for none.</summary>
     public int Group { get; init; }
 
     /// <summary>The number that it shares with the parties that have been in exactly the same sums; 0 before its first sum.</summary>

@@ -11,6 +11,9 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     /// <summary>A party that fails in so many roll calls in a row is left out. A refusal or a missed deadline counts for all.</summary>
     private const int RollCallAttempts = 2;
 
+    /// <summary>After so many failed roll calls, several groups are fixed without one: many parties are rarely all ready at once.</summary>
+    private const int RollCallsForGroups = 3;
+
     private static readonly NextStep.End Overdue = new(false, "a party was absent for longer than party-deadline");
 
     private static readonly NextStep.End SeenTestRows = new(
@@ -25,8 +28,13 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     private readonly Dictionary<NodeId, int> _missedRollCalls = [];
     private readonly Dictionary<NodeId, string> _names = [];
     private PartyRecord _record = stored ?? new PartyRecord(Parties: default);
+    private RunGroups _groups = new(stored ?? new PartyRecord(Parties: default));
+    private int _failedRollCalls;
 
-    public bool NeedsRollCall => IsSettling || (rules.OnPartyLost == PartyLossPolicy.Wait && !IsFixed);
+    public bool NeedsRollCall => IsSettling || (rules.FixesParties && !IsFixed);
+
+    /// <summary>The parties of the groups that the open round does without, because each lacks a member.</summary>
+    public IReadOnlyList<RecordedParty> InIncompleteGroups { get; private set; } = [];
 
     /// <summary>Whether the roll call is still to come, and may do without the sites that are too small or away.</summary>
     public bool IsSettling => rules.SettleAfter is not null && !IsFixed;
@@ -47,6 +55,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
 
     /// <summary>Whether the coming roll call does without the parties that are away for too long, or keep failing.</summary>
     private bool MayLeaveOut => NeedsRollCall && !IsSettling && !rules.NeedsEverySite;
+
+    private bool KeepsGroups => rules.OnPartyLost == PartyLossPolicy.Groups;
 
     private bool TracksExposure => rules.OnPartyLost == PartyLossPolicy.Continue && !_record.IsSampledIndividually;
 
@@ -80,10 +90,17 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         return true;
     }
 
-    /// <summary>The step with the fixed set as its parties, if there is one.</summary>
+    /// <summary>The step with the fixed set as its parties, if there is one, and the question cannot do with some of its groups.</summary>
     public NextStep Bind(NextStep next)
     {
-        if (!IsFixed || next is not NextStep.Ask { Question: { Exactly.IsEmpty: true } question })
+        if (!IsFixed || next is not NextStep.Ask { Question: var question })
+        {
+            return next;
+        }
+
+        // A question that was bound to a run's only group is released once newcomers have formed another.
+        bool takesAnyGroups = question.TakesAnyGroups && _groups.AreSeveral;
+        if (!takesAnyGroups && !question.Exactly.IsEmpty)
         {
             return next;
         }
@@ -91,10 +108,32 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         return new NextStep.Ask(
             question with
             {
-                Exactly = [.. _record.Parties.Select(party => party.Node)],
+                Exactly = takesAnyGroups ? [] : [.. _record.Parties.Select(party => party.Node)],
                 Without = question.Without ?? new Abandonment(rules.PartyDeadline, Overdue),
             }
         );
+    }
+
+    /// <summary>Whether the record has this party.</summary>
+    public bool Includes(NodeId party) => _record.Parties.Any(recorded => recorded.Node == party);
+
+    /// <inheritdoc cref="RunGroups.Missing"/>
+    public ImmutableArray<NodeId> MissingFromGroups(Func<NodeId, bool> isThere) => _groups.Missing(isThere);
+
+    /// <summary>Gives the newcomers groups of their own, once there are k of them. In an earlier group, one would be the difference.</summary>
+    public void GroupNewcomers(Func<NodeId, bool> isEligible, List<CoordinatorEffect> effects)
+    {
+        if (!KeepsGroups || !IsFixed)
+        {
+            return;
+        }
+
+        var ungrouped = _names.Keys.Except(_record.Parties.Select(party => party.Node));
+        NodeId[] newcomers = [.. ungrouped.Where(party => isEligible(party) && _missedRollCalls.GetValueOrDefault(party) < RollCallAttempts)];
+        if (newcomers.Length >= rules.KMin)
+        {
+            Store(RunGroups.Extend(_record, newcomers.Select(Named), rules.KMin), effects);
+        }
     }
 
     /// <summary>Adds the absent parties and the remedy to the outcome of a run that has waited in vain.</summary>
@@ -130,9 +169,21 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         {
             var byMisses = draw.Eligible.OrderBy(MissesOf);
             int fewest = MayLeaveOut ? rules.KMin : rules.MinimumNodes;
-            return byMisses.Where((member, index) => index < fewest || Stays(member)).Take(wanted);
+            Member[] called = [.. byMisses.Where((member, index) => index < fewest || Stays(member))];
+            bool hasSeveralGroups = KeepsGroups && question.TakesAnyGroups && called.Length >= 2 * rules.KMin;
+            if (!hasSeveralGroups || (wanted == eligible && _failedRollCalls < RollCallsForGroups))
+            {
+                return called.Take(question.PartiesOf(eligible, rules with { Fraction = 1 }));
+            }
+
+            Fix([.. called.Select(member => member.Node)], effects);
 
             bool Stays(Member member) => MissesOf(member) < RollCallAttempts || (!MayLeaveOut && IsRequired(member.Name));
+        }
+
+        if (_record.HasGroups)
+        {
+            return SelectWholeGroups(question, draw);
         }
 
         if (!TracksExposure || wanted == eligible)
@@ -144,7 +195,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         if (canGroup && question.Weights.IsEmpty)
         {
             Store(SamplingGroups.Assign(_record, draw.Eligible, rules), effects);
-            return SamplingGroups.Draw(_record, draw, rules);
+            return SamplingGroups.Draw(_record, draw, question, rules);
         }
 
         // The job has enough parties for groups, and some are away. Individual draws would expose all of them.
@@ -157,11 +208,15 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         return draw.Individually(question, rules);
     }
 
-    /// <summary>Tells the parties of the job's set. Returns the request, which states whether they are fixed.</summary>
+    /// <summary>Tells the parties of the job's set. Returns the request, which states whether they are fixed, and their groups.</summary>
     public RoundOrder Announce(RoundOrder round, List<CoordinatorEffect> effects)
     {
-        _invitations.Before(round, effects);
-        return round with { HasFixedParties = rules.OnPartyLost == PartyLossPolicy.Wait };
+        // A roll call states the groups that it is about to fix.
+        var record = KeepsGroups && !IsFixed ? RecordOf(round.Participants) : _record;
+        var groups = ReferenceEquals(record, _record) ? _groups : new RunGroups(record);
+        round = round with { HasFixedParties = rules.FixesParties, Groups = groups.Of(round.Participants) };
+        _invitations.Before(round, record, effects);
+        return round;
     }
 
     /// <summary>Fixes the set, after a roll call that all of these parties have answered.</summary>
@@ -264,6 +319,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     /// <summary>Notes the parties that made a roll call fail.</summary>
     public void Conclude(CoordinatorRound round)
     {
+        InIncompleteGroups = [];
+        _failedRollCalls += NeedsRollCall ? 1 : 0;
         foreach (var party in NeedsRollCall ? round.Spec.Participants : [])
         {
             int misses = _missedRollCalls.GetValueOrDefault(party);
@@ -302,8 +359,23 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     private void Fix(ImmutableArray<NodeId> parties, string[] tooSmall, List<CoordinatorEffect> effects)
     {
         RollCallDeadline = null;
-        var record = new PartyRecord(new ValueList<RecordedParty>(parties.Select(Named))) { IsFixed = true };
+        var record = RecordOf(parties);
         Store(IsSettling ? _settlement.WithMissing(record, tooSmall) : record, effects);
+    }
+
+    private PartyRecord RecordOf(ImmutableArray<NodeId> fixedParties) =>
+        KeepsGroups
+            ? RunGroups.Extend(new PartyRecord(Parties: default), fixedParties.Select(Named), rules.KMin)
+            : new PartyRecord(new ValueList<RecordedParty>(fixedParties.Select(Named))) { IsFixed = true };
+
+    private IEnumerable<Member> SelectWholeGroups(Question question, PartyDraw draw)
+    {
+        var eligible = draw.Eligible.Select(member => member.Node).ToHashSet();
+        InIncompleteGroups = _groups.Incomplete(eligible.Contains);
+        var whole = _record.Parties.Except(InIncompleteGroups).Select(party => party.Node).ToHashSet();
+        Member[] present = [.. draw.Eligible.Where(member => whole.Contains(member.Node))];
+        bool samples = question.PartiesOf(present.Length, rules) < present.Length;
+        return samples ? SamplingGroups.Draw(_record, draw with { Eligible = present }, question, rules) : present;
     }
 
     private PartyRecord RecordAfter(RoundOrder round, HashSet<NodeId> summed) =>
@@ -320,6 +392,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
         if (record != _record)
         {
             _record = record;
+            _groups = new RunGroups(record);
             effects.Add(new CoordinatorEffect.Journal(new JournalEntry.PartiesRecorded(record)));
             _notices.Review(record, effects);
         }

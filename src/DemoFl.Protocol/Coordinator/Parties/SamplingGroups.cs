@@ -23,16 +23,19 @@ internal static class SamplingGroups
         return record with { Parties = new(all.Select(party => party with { Group = groupOf.GetValueOrDefault(party.Node) })) };
     }
 
-    /// <summary>Draws the job's fraction of the groups, each with the same chance, and more if those cannot reach k.</summary>
+    /// <summary>Draws the job's fraction of the groups, by their parties' mean weights, and more if those cannot reach k.</summary>
     /// <param name="record">Has a group for every eligible party.</param>
     /// <param name="draw">The round's draw.</param>
+    /// <param name="question">Has the weights, if any.</param>
     /// <param name="rules">The run's rules.</param>
-    public static List<Member> Draw(PartyRecord record, PartyDraw draw, CoordinatorRules rules)
+    public static List<Member> Draw(PartyRecord record, PartyDraw draw, Question question, CoordinatorRules rules)
     {
         var groupOf = record.Parties.ToDictionary(party => party.Node, party => party.Group);
         var byGroup = draw.Eligible.GroupBy(member => groupOf[member.Node]);
         Member[][] groups = [.. byGroup.Select(members => members.ToArray())];
-        var shuffled = draw.Randomness.Draw(groups, groups.Length);
+        var shuffled = question.Weights.IsEmpty
+            ? draw.Randomness.Draw(groups, groups.Length)
+            : draw.Randomness.Draw(groups, groups.Length, group => group.Average(m => question.Weights.GetValueOrDefault(m.Node, 1)));
 
         // Rounding at random keeps the mean share at the job's fraction.
         double uniform = draw.Randomness.Below(int.MaxValue) / (double)int.MaxValue;

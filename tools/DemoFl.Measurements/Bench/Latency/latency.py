@@ -77,8 +77,8 @@ def uploads(_):
     # A slow download keeps the next round's uploads apart from a commit's event.
     three = LinkedRun("secure", [SiteLink(ROUND_TRIP, down=200) for _ in range(3)]).train(PARAMETERS, 3)
     yield row("upload-3", "models", [max(three.busiest_uploads()) / MODEL_BYTES], most=1.03)
-    four_candidates = "candidates=site-0,site-1,site-2,site-3"
-    ten = LinkedRun("secure", [SiteLink(ROUND_TRIP, down=200) for _ in range(10)], drop_out).train(PARAMETERS, 6, four_candidates)
+    keys = "candidates=site-0,site-1,site-2,site-3", "on-party-lost=continue"
+    ten = LinkedRun("secure", [SiteLink(ROUND_TRIP, down=200) for _ in range(10)], drop_out).train(PARAMETERS, 6, *keys)
     summed = [event["intersection"] for event in ten.seen("round")]
     if summed != [10, 10, 10, 9, 9, 8]:
         raise RuntimeError(f"The sums had {summed} parties, so the dropouts were not the planned ones.")

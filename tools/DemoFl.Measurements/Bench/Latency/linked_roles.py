@@ -23,7 +23,8 @@ def demofl_site(port, site, parameters):
     from demofl.arrays import FunctionTrainer
     step = step_of(site, parameters)
     trainer = FunctionTrainer(lambda model, plan: demofl.Update({"w": model["w"] + step}, EXAMPLES, 50.0, 50, EXAMPLES, held_out=False))
-    demofl.join(f"http://127.0.0.1:{port}", trainer, name=f"site-{site}", keys=f"keys-{site}", allow_plain=True)
+    demofl.join(f"http://127.0.0.1:{port}", trainer, name=f"site-{site}", keys=f"keys-{site}",
+                allow_plain=True, allow_continue=True)
 
 
 def flower_site(port, site, parameters):
