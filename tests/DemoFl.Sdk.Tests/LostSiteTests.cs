@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using DemoFl.Identity;
+using DemoFl.Protocol;
 using Microsoft.Extensions.Hosting;
 
 namespace DemoFl.Sdk.Tests;
@@ -14,7 +16,8 @@ public sealed class LostSiteTests : FolderTests
         await using var service = await Service.StartAsync(Folder);
         var inSecondRound = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var released = Sites.ToDictionary(site => site, _ => new TaskCompletionSource());
-        var nodes = Sites.ToDictionary(site => site, site => HostOf(service, new Party(site, (weights, plan) => Train(site, weights, plan))));
+        var parties = Sites.Select(site => new Party(site, (weights, plan) => Train(site, weights, plan)));
+        var nodes = parties.ToDictionary(party => party.Name, party => HostOf(service, party));
         await Task.WhenAll(nodes.Values.Select(node => node.StartAsync(InTime)));
         var job = JobOf(4);
         job.Parties = Sites.Length;
@@ -64,13 +67,18 @@ public sealed class LostSiteTests : FolderTests
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         for (var inTime = InTime; ; await timer.WaitForNextTickAsync(inTime))
         {
-            var events = Events();
-            if (Array.FindLast(events, line => (string?)line["event"] == "leadersSeated") is { } seated)
+            if (Array.FindLast(Events(), line => (string?)line["event"] == "leadersSeated") is { } seated)
             {
-                var named = events.Where(line => line["name"] is not null);
-                return [.. seated["leaders"]!.AsArray().Select(id => $"{named.First(line => $"{line["node"]}" == $"{id}")["name"]}")];
+                string[] ids = [.. seated["leaders"]!.AsArray().Select(id => $"{id}")];
+                return Array.FindAll(Sites, site => ids.Contains(IdOf(site)));
             }
         }
+    }
+
+    private string IdOf(string site)
+    {
+        using var key = IdentityKey.LoadOrCreate(Folder[site, $"{site}.key"]);
+        return $"{new NodeId(new Hash256(key.Id.Span))}";
     }
 
     private IHost HostOf(Service service, Party party)

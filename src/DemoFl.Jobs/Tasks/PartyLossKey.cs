@@ -67,7 +67,7 @@ internal static class PartyLossKey
             PartyLossPolicy.Wait when values.Fraction < 1 =>
                 $"on-party-lost is wait, which puts every party in every sum, and fraction is {values.Fraction}. Leave one of them out.",
             not (null or PartyLossPolicy.Wait) when values.Model == TreeKeys.Model =>
-                $"on-party-lost is {values.TextOf(Setting)}, but trees need the same parties in every sum. Leave it out.",
+                $"on-party-lost is {values.Texts[Setting.Key]}, but trees need the same parties in every sum. Leave it out.",
             _ => null,
         };
 }

@@ -129,15 +129,16 @@ public sealed class NodeControlTests : FolderTests
     }
 
     [Fact]
-    public async Task Leave_OfOneOfFourSites_LetsTheOthersFinishWithKMinParties()
+    public async Task Leave_OfOneOfFourSitesUnderContinue_LetsTheOthersFinishWithKMinParties()
     {
-        await using var federation = await StartTrainingAsync(host => host);
+        var continuing = new Protocol.NodePolicy { AllowsContinue = true };
+        await using var federation = await StartTrainingAsync(host => host with { Floors = continuing }, ofOthers: continuing);
         File.Copy(Folder["bob-trial.csv"], Folder["dora-trial.csv"]);
         File.Copy(Folder["bob-registry.csv"], Folder["dora-registry.csv"]);
-        _ = federation.Start("dora");
+        _ = federation.Start("dora", host => host with { Floors = continuing });
         var sent = ActOnceAfterRound(federation, 2, () => Alice.Leave(Alice.Controls.RunningJobs().Single()));
 
-        Assert.NotNull(await federation.RunAsync(1, $"{Training} parties=4"));
+        Assert.NotNull(await federation.RunAsync(1, $"{Training} parties=4 on-party-lost=continue"));
 
         Assert.Equal(await sent, Vectors("alice"));
         var commits = LogOf("bob").Where(line => line.Event == LogKind.Ended && line.Text(LogField.Outcome) == "committed");
@@ -204,13 +205,17 @@ public sealed class NodeControlTests : FolderTests
         return sent.Task;
     }
 
-    private async Task<StandingFederation> StartTrainingAsync(Func<NodeHost, NodeHost> ofAlice)
+    private async Task<StandingFederation> StartTrainingAsync(Func<NodeHost, NodeHost> ofAlice, Protocol.NodePolicy? ofOthers = null)
     {
         var federation = await StandingFederation.StartAsync(Folder);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
         _ = federation.Start("alice", ofAlice);
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
+        foreach (string name in StandingFederation.Names[1..])
+        {
+            _ = federation.Start(name, host => host with { Allowed = ["study"], Floors = ofOthers ?? host.Floors });
+        }
+
         return federation;
     }
 

@@ -14,10 +14,11 @@ public sealed class OwnerTests : FolderTests
         string table = Table();
         string test = Folder.Write("test.csv", string.Join('\n', File.ReadAllLines(table).Select(l => string.Join(',', l.Split(',').Where((_, i) => i != 2)))));
         string policy = Folder.Write("policy.yaml", "columns: [acid, sugar, kind]\ndata-share: 0.5\nmax-rounds: 2\nmodels: softmax\n");
-        using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. Small.Job($"data=csv:{test}", "model=softmax", "parties=4", "rounds=3", "leaders=2")]);
+        string[] job = Small.Job($"data=csv:{test}", "model=softmax", "parties=4", "rounds=3", "leaders=2", "on-party-lost=continue");
+        using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
-        using var alice = Node(address, "alice", "--data", $"csv:{table}", "--policy", policy);
-        using var others = Node(address, "lab", "--data", $"csv:{test}", "--count", "3", "--no-log");
+        using var alice = Node(address, "alice", "--data", $"csv:{table}", "--policy", policy, "--allow-continue");
+        using var others = Node(address, "lab", "--data", $"csv:{test}", "--count", "3", "--no-log", "--allow-continue");
         Assert.Equal(ExitCode.Success, (await alice.EndAsync()).ExitCode);
 
         Assert.StartsWith("the policy refuses max-rounds: 2 rounds", Assert.Single(alice.Events("declined")).Text("reason"), StringComparison.Ordinal);

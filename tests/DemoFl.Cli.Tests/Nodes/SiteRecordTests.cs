@@ -110,9 +110,9 @@ public sealed class SiteRecordTests : FolderTests
     {
         Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Invited, kMin: 3));
         var sites = new JobSites(new RunId(2), ReadForStrictCode());
-        sites.Invite(SitesOf(4));
+        sites.Invite(new ServerMessage.SitesInvited(SitesOf(4)));
 
-        Assert.Equal(DeclineCause.ChangedSites, sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false)?.Cause);
+        Assert.Equal(DeclineCause.ChangedSites, sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false, mayExpose: false)?.Cause);
     }
 
     [Fact]
@@ -121,12 +121,12 @@ public sealed class SiteRecordTests : FolderTests
         Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Invited, kMin: 3));
         var sites = new JobSites(new RunId(2), ReadForStrictCode());
         List<NodeEffect> effects = [];
-        sites.Invite(SitesOf(5));
+        sites.Invite(new ServerMessage.SitesInvited(SitesOf(5)));
 
         sites.BeforeVector(OrderOf(run: 2, sites: 4), isFixed: false, effects);
 
         Assert.Equal(SitesOf(4), Assert.IsType<NodeEffect.RecordSites>(Assert.Single(effects)).Set.Sites);
-        Assert.Null(sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false));
+        Assert.Null(sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false, mayExpose: false));
     }
 
     [Fact]

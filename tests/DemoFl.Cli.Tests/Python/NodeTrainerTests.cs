@@ -45,11 +45,11 @@ public sealed class NodeTrainerTests : IDisposable
             await trainer.LineAsync(l => l.StartsWith("trainer ready", StringComparison.Ordinal));
         }
 
-        using var server = Demofl.Start(
-            "server --json --port 0 --log Information", ["--folder", _folder["run"], .. Small.Job("parties=4", "evaluate=false")]);
+        string[] job = Small.Job("parties=4", "evaluate=false", "on-party-lost=continue");
+        using var server = Demofl.Start("server --json --port 0 --log Information", ["--folder", _folder["run"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
         var nodes = names.ToDictionary(n => n, n => Demofl.Start(
-            "node --json", ["--server", address, "--name", n, "--keys", _folder["keys"], "--trainer", $"unix:{_folder[n]}"]));
+            "node --json --allow-continue", ["--server", address, "--name", n, "--keys", _folder["keys"], "--trainer", $"unix:{_folder[n]}"]));
 
         var (exitCode, output, error) = await server.EndAsync();
 

@@ -17,10 +17,10 @@ public sealed class StrategyTests : FolderTests
             $"unix:{Folder["strategy"]}"
         );
         await strategy.LineAsync(l => l.StartsWith("strategy ready", StringComparison.Ordinal));
-        string[] job = Small.Job("parties=4", "fraction=0.75", "rounds=4", "epochs=5", $"strategy=unix:{Folder["strategy"]}");
+        string[] job = Small.Job("parties=6", "fraction=0.5", "rounds=4", "epochs=5", $"strategy=unix:{Folder["strategy"]}");
         using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
-        var nodes = new[] { "ada", "bob", "eve", "kim" }.Select(name => Small.Node(Folder, address, name)).ToArray();
+        var nodes = new[] { "ada", "bob", "eve", "kim", "lea", "max" }.Select(name => Small.Node(Folder, address, name)).ToArray();
 
         var (exitCode, output, error) = await server.EndAsync();
 

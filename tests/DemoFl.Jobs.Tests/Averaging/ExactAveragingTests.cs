@@ -81,7 +81,8 @@ public sealed class ExactAveragingTests
     [InlineData(2, RoundStage.Committing, 3)]
     internal async Task Run_ServerCrashes_ResumesExactly(ulong round, RoundStage stage, int kMin)
     {
-        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", $"k-min={kMin}"));
+        string rule = kMin < 3 ? "continue" : "auto";
+        await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=2", $"k-min={kMin}", $"on-party-lost={rule}"));
         var crash = federation.StrikeServerAsync(new Round(round), stage);
         federation.JoinAll(Counts.Select(count => StubTrainer.Moving((_, _) => 100, count)), (options, _) =>
             options with

@@ -37,7 +37,7 @@ public sealed class TrainingWarningTests
 
     [Theory]
     [InlineData("""["coef"]""", PartyLossPolicy.Wait)]
-    [InlineData("[]", PartyLossPolicy.Continue)]
+    [InlineData("[]", PartyLossPolicy.Groups)]
     internal void Make_TrainerThatIsASolver_WaitsForALostParty(string buffers, PartyLossPolicy expected) =>
         Assert.Equal(expected, JobOf("coef", buffers, "parties=4").Rules.OnPartyLost);
 

@@ -59,7 +59,7 @@ public sealed class LikeWithLikeTests
     [Fact]
     public async Task Run_LosesItsEasiestSite_DoesNotStopForThatAndCountsTheJobsRounds()
     {
-        string[] keys = ["patience=1", "evaluate-every=1", "stop-loss=0.001"];
+        string[] keys = ["patience=1", "evaluate-every=1", "stop-loss=0.001", "on-party-lost=continue"];
         var report = await RunAsync(4, site => site == 0 ? new Site(0) { FailsFrom = 4 } : new Site(100), keys);
 
         Assert.Equal(Rounds, report.Rounds.Count);

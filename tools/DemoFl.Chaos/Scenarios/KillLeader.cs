@@ -28,7 +28,7 @@ internal sealed class KillLeader : IScenario
         await federation.WholeCommitAsync(from, cancellation, round + 1);
         var facts = federation.Facts();
         int again = federation.Nodes.Count(n => federation.Trainer.CallsOf(n, round) > 1);
-        bool ok = facts.AreRight && commit.Round == round && commit.Number("intersection") == plan.Nodes / 2 && again == 0;
+        bool ok = facts.AreRight && commit.Round == round && (int?)commit.Line["intersection"] == plan.Nodes / 2 && again == 0;
         federation.Succeeded(ok);
         return
         [
