@@ -125,7 +125,7 @@ internal sealed record Gate
             return null;
         }
 
-        return new Grant(decision.Ask, decision.Narrowed);
+        return new Grant(decision.Ask);
     }
 
     private bool IsGranted(Section section)

@@ -39,7 +39,7 @@ public sealed class ConsentBoundaryTests
         var sources = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories);
         var found = sources
             .Where(path => !Regex.IsMatch(path, @"DemoFl\.(Cli|Consent)[/\\]"))
-            .Where(path => Regex.IsMatch(File.ReadAllText(path), @"\bGate\.(LastDecision|Decisions)\("));
+            .Where(path => Regex.IsMatch(File.ReadAllText(path), @"\bGate\.(LastDecision|Decisions|ReadableDecisions)\("));
         Assert.Equal(readers, found.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
     }
 

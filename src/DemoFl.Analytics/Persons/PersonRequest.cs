@@ -35,7 +35,7 @@ internal static class PersonRequest
         List<Decision> requests = [];
         foreach (string book in books)
         {
-            IfAccessible(() => requests.AddRange(Gate.Decisions(ConsentPlace.Beside(book), AskKind.Person)));
+            IfAccessible(() => requests.AddRange(Gate.ReadableDecisions(ConsentPlace.Beside(book), AskKind.Person)));
         }
 
         var columns = requests.ToLookup(request => request.State, request => request.Ask.Terms);

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 
 namespace DemoFl.Analytics.Plans;
@@ -20,6 +21,7 @@ internal static class DeniedQuestions
 
         string[] versions = Array.ConvertAll(OwnedProject.VersionsOf(section.Place, project.Terms.Name), version => version.Id);
         var questions = QuestionsOf(plan);
+        var topics = TopicsOf(plan);
         foreach (var denial in denials)
         {
             if (StudyPlan.Find(denial.Ask.Terms) is not { Project: { } id } denied || !versions.Contains(id))
@@ -31,7 +33,7 @@ internal static class DeniedQuestions
             {
                 section = section with { Repeats = [.. section.Repeats, denial.Ask.Id] };
             }
-            else if (TopicsOf(plan).Intersect(TopicsOf(denied)).Any())
+            else if (TopicsOf(denied).Any(topic => topics.Any(topic.Resembles)))
             {
                 var summary = section.Ask.Summary! with { Changed = "You have denied a request with a similar question." };
                 section = section with { Ask = section.Ask with { PassesAt = null, Summary = summary } };
@@ -43,7 +45,21 @@ internal static class DeniedQuestions
 
     private static HashSet<string> QuestionsOf(StudyPlan plan) => [.. plan.Questions.Select(question => $"{plan.QuestionOf(question)}")];
 
-    /// <summary>Another filter, grouping or option can give nearly the same answer, so only the analysis and its variables count.</summary>
-    private static IEnumerable<string> TopicsOf(StudyPlan plan) =>
-        plan.Questions.Select(plan.QuestionOf).Select(question => $"{question.Task} {question.Formula ?? question.Columns}");
+    private static Topic[] TopicsOf(StudyPlan plan) => [.. plan.Questions.Select(plan.QuestionOf).Select(TopicOf)];
+
+    private static Topic TopicOf(StudyQuestion question)
+    {
+        var analysis = Analysis.Of(question);
+        var fields = analysis.Variables.SelectMany(variable => variable.Fields);
+        var columns = fields.Select(field => analysis.Schema.Fields[field].Name);
+        return new Topic(question.Task, question.Formula ?? question.Columns, [.. columns]);
+    }
+
+    /// <summary>The analysis of a question, its formula or list of columns as written, and the columns of its variables.</summary>
+    private sealed record Topic(string Task, string? Text, HashSet<string> Columns)
+    {
+        /// <summary>Another filter, grouping, option or spelling can give nearly the same answer, as can more or fewer columns.</summary>
+        public bool Resembles(Topic other) =>
+            Task == other.Task && (Text == other.Text || Columns.IsSubsetOf(other.Columns) || Columns.IsSupersetOf(other.Columns));
+    }
 }

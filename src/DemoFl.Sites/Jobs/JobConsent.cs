@@ -26,6 +26,9 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
     private Review? _review;
 
+    /// <summary>The run of the first queued job that the party has trained or evaluated for; null before that.</summary>
+    private volatile string? _firstTraining;
+
     public PartyProjects Projects => projects;
 
     /// <summary>The place of the decisions on single jobs.</summary>
@@ -196,6 +199,11 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         {
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", NoteOf(job)));
         }
+
+        if (job is { Declaration.IsAllowedByDefault: true, Brief.Number: > 0 })
+        {
+            _firstTraining ??= $"{job.Run}";
+        }
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
@@ -253,7 +261,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
 
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
-        if (job.Declaration.IsAllowedByDefault && host.AsksBeforeTraining && !isAllowed)
+        if (job.Declaration.IsAllowedByDefault && (host.AsksBeforeTraining || IsFurtherTraining(job)) && !isAllowed)
         {
             return true;
         }
@@ -261,6 +269,10 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
         return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
     }
+
+    /// <summary>Starting a node that does not stay is consent to one job, but others get their turn while that one is set aside.</summary>
+    private bool IsFurtherTraining(JobOffer job) =>
+        host is { KeepsBook: true, TrainsUnasked: false } && _firstTraining is { } first && first != $"{job.Run}";
 
     private string HowToReview(Verdict verdict) => $"review it with {new RequestNumbers(host.Owner.State).CommandFor(verdict.Request!)}";
 

@@ -37,6 +37,22 @@ public sealed class LastingDecisionTests
     }
 
     [Fact]
+    public async Task Question_DeniedAndWrittenAnotherWay_WaitsForHer()
+    {
+        await using var service = await ProjectService.StartAsync();
+        await service.ApproveAsync();
+        await service.StewardAsync("north", "--set", "risk=low");
+        await service.UntilWaitingAsync(await service.SubmitAsync(Curves), "north (it waits for its owner's approval");
+        Assert.Single(service.Pending).Deny("No curves.");
+        await service.StewardAsync("north", "--set", "risk=medium");
+
+        uint again = await service.SubmitAsync("task=survival", "formula=Surv(age,died)~1");
+
+        await service.UntilWaitingAsync(again, "north (it waits for its owner's approval");
+        Assert.Contains("denied a request with a similar question", ScreenOf(Assert.Single(service.Pending)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Job_StoppedWhileItsRequestWaits_WithdrawsAllItsSections()
     {
         await using var service = await ProjectService.StartAsync();

@@ -38,6 +38,18 @@ public sealed class ApproveCommandTests : FolderTests
         ApproveCommand.Create().RefusesAsync([.. line.Split(' '), "--state", State], ExitCode.Usage, message);
 
     [Fact]
+    public async Task NodeApprove_APlan_IsNotListedButCanBeNamed()
+    {
+        SourceOf("t.csv").Approvals.Submit(Plan);
+
+        var (listed, _) = await ApproveCommand.ForJobs().RunAsync("--state", State);
+        var (decided, _) = await ApproveCommand.ForJobs().RunAsync("1", "--state", State);
+
+        Assert.Contains("`demofl approve` also lists", listed, StringComparison.Ordinal);
+        Assert.Contains("a plan is approved", decided, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Show_JobThatRepeatsAnApprovedOne_HasOnlyTheDifferences()
     {
         var jobs = ConsentPlace.OfJobs(State, "alice").Approvals;

@@ -23,4 +23,16 @@ public sealed class UnreadableDecisionTests : FolderTests
 
         Section Job(string id, uint number) => new(place, Ask.OfJob(new(id, "run", number, "", "training", "ana", "", "", [], [], [])));
     }
+
+    [Fact]
+    public void PersonColumn_BesideAnUnreadableDecision_StaysConfirmed()
+    {
+        var place = ConsentPlace.Beside(Folder["t.book"]);
+        var person = new Ask(AskKind.Person, "client", "");
+        place.Approvals.Submit(person);
+        place.Approvals.Decide(person, RequestState.Approved);
+        File.WriteAllText(Path.Combine(place.Folder, "0123.json"), "{");
+
+        Assert.True(PersonRequest.ChoiceIn([place.Book]).IsDecided);
+    }
 }

@@ -9,7 +9,7 @@ using DemoFl.Sites;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl approve</c>: shows an owner every request of their nodes and datasets, and records a decision.</summary>
-/// <param name="isForJobs">Whether it is <c>demofl node approve</c>, which has only the requests for jobs.</param>
+/// <param name="isForJobs">Whether it is <c>demofl node approve</c>, whose list has only the requests for jobs.</param>
 internal sealed class ApproveCommand(bool isForJobs)
 {
     private const string Description = """
@@ -58,13 +58,12 @@ internal sealed class ApproveCommand(bool isForJobs)
     public static Command Create() => new ApproveCommand(isForJobs: false).Build(Description);
 
     public static Command ForJobs() =>
-        new ApproveCommand(isForJobs: true).Build("The same as `demofl approve`, but only for the requests of single jobs.");
+        new ApproveCommand(isForJobs: true).Build("The same as `demofl approve`, but it lists only the requests of single jobs.");
 
     private Command Build(string description)
     {
         var command = new Command("approve", description) { _id, _show, _wait, _deny, _note, _revoke };
-        Option[] places = isForJobs ? [_name, _state.Folder, _state.Config] : [_table, _name, _state.Folder, _state.Config];
-        Array.ForEach([.. places, _json], command.Add);
+        Array.ForEach<Option>([_table, _name, _state.Folder, _state.Config, _json], command.Add);
         command.SetRefusingAction(RunAsync);
         return command;
     }
@@ -132,7 +131,7 @@ internal sealed class ApproveCommand(bool isForJobs)
         string? table = parsed.GetValue(_table);
         string state = _state.Read(parsed);
         string? file = id is null ? null : CommandContext.Current.PathOf(id);
-        if (!isForJobs && table is null && File.Exists(file))
+        if (table is null && File.Exists(file))
         {
             id = null;
             table = file;
@@ -154,7 +153,7 @@ internal sealed class ApproveCommand(bool isForJobs)
 
         ShownRequest[] Find()
         {
-            var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(_name));
+            var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(_name), onlyJobs: isForJobs && id is null);
             return Named(RequestsIn(state, [.. places], isOneTable: table is not null), id);
         }
 
@@ -215,8 +214,11 @@ internal sealed class ApproveCommand(bool isForJobs)
         found = isChosen ? Array.ConvertAll(found, shown => shown with { Code = CodeReview.Of(shown) }) : found;
         var pending = Array.FindAll(found, shown => shown.IsPending);
         Array.ForEach(pending, shown => shown.Request.MarkShown());
+        string none = isForJobs
+            ? $"No single job waits for approval in {place}. `demofl approve` also lists projects, plans and other requests."
+            : $"No request waits for approval in {place}.";
         string last = pending is []
-            ? TextTable.Printable($"No request waits for approval in {place}.")
+            ? TextTable.Printable(none)
             : "Approve a request by its number or ID. To deny it, add --deny, and --note with a reason.";
         RequestOutput.Write(parsed, _json, found, shown => isChosen || shown.IsPending, isChosen ? null : last);
     }
@@ -246,11 +248,11 @@ internal sealed class ApproveCommand(bool isForJobs)
         return parsed.GetValue(_revoke) ? RequestState.Pending : RequestState.Approved;
     }
 
-    private IEnumerable<ConsentPlace> Choose(ApprovalPlaces places, string? table, string? node)
+    private static IEnumerable<ConsentPlace> Choose(ApprovalPlaces places, string? table, string? node, bool onlyJobs)
     {
         if (table is null)
         {
-            return node is null && !isForJobs ? places.All() : places.Nodes(node);
+            return node is null && !onlyJobs ? places.All() : places.Nodes(node);
         }
 
         string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(table));
