@@ -41,7 +41,7 @@ def upload(federation):
 
 
 def dropout(federation):
-    """With continue, averaging goes on without a lost site, and warns. Each leader uploads twice. Three sites cannot lose one, so there are four."""
+    """Under continue, a lost site causes a warning. Each leader uploads twice. Three sites cannot lose one, so there are four."""
     federation.start_server()
     sites = Sites(federation, *large_example(FOUR_SITES), "--allow-continue", metered=True)
     job = sites.submit_and_hold(2, rounds=4, on_party_lost="continue")

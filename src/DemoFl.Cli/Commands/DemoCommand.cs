@@ -52,7 +52,8 @@ internal sealed class DemoCommand
 
         if (parsed.GetValue(_amongInstitutions))
         {
-            await using var alliance = new AllianceDemo(folder, ["rounds=14", "on-party-lost=continue", .. overrides], parsed.GetValue(_level));
+            string[] settings = ["rounds=14", "on-party-lost=continue", .. overrides];
+            await using var alliance = new AllianceDemo(folder, settings, parsed.GetValue(_level));
             return await alliance.RunAsync(stop.Token);
         }
 

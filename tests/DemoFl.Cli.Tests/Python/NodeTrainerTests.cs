@@ -49,7 +49,8 @@ public sealed class NodeTrainerTests : IDisposable
         using var server = Demofl.Start("server --json --port 0 --log Information", ["--folder", _folder["run"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
         var nodes = names.ToDictionary(n => n, n => Demofl.Start(
-            "node --json --allow-continue", ["--server", address, "--name", n, "--keys", _folder["keys"], "--trainer", $"unix:{_folder[n]}"]));
+            "node --json --allow-continue",
+            ["--server", address, "--name", n, "--keys", _folder["keys"], "--trainer", $"unix:{_folder[n]}"]));
 
         var (exitCode, output, error) = await server.EndAsync();
 

@@ -100,7 +100,7 @@ public sealed class LikeWithLikeTests
     [Fact]
     public async Task Run_ASiteTrainsButCannotValidate_IsDroppedOnlyFromTheEvaluation()
     {
-        var report = await RunAsync(4, site => new Site(0) { HasValidationData = site < 3 });
+        var report = await RunAsync(4, site => new Site(0) { HasValidationData = site < 3 }, "on-party-lost=continue");
 
         string warning = Assert.Single(report.Warnings);
         Assert.Contains($"dropped from round {Rounds}:", warning, StringComparison.Ordinal);

@@ -32,9 +32,9 @@ internal static class FederationCommand
     public static IEnumerable<string> OfNode(ProcessGroup federation, FederationIdentities identities, string name, params IEnumerable<Uri> servers)
     {
         IEnumerable<string> training = federation.Plan.Exact
-            ? ["--allow-continue", "--trainer", federation.Trainer.Address, "--dither=none"]
-            : ["--allow-continue", "--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
-        training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training;
+            ? ["--trainer", federation.Trainer.Address, "--dither=none"]
+            : ["--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
+        training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training.Append("--allow-continue");
         return
         [
             "node", "--server", string.Join(',', servers), "--name", name, "--keys", identities.KeyFolder,

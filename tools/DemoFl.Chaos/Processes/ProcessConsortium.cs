@@ -65,7 +65,8 @@ internal sealed class ProcessConsortium(Workshop workshop, FederationPlan plan) 
 
         // The owner names its data, as the kit asks.
         File.WriteAllText(node, File.ReadAllText(node).Replace("data: data.csv", $"trainer: {Trainer.Address}", StringComparison.Ordinal));
-        return Begin(name, ["node", "--config", node, "--json", "--exit-with-input", "--dither=none", "--train-unasked", "--allow-continue"]);
+        string[] consent = ["--train-unasked", "--allow-continue"];
+        return Begin(name, ["node", "--config", node, "--json", "--exit-with-input", "--dither=none", .. consent]);
     }
 
     /// <summary>Runs a command to its end. The analyst's profile is the default one.</summary>

@@ -9,7 +9,9 @@ internal sealed class KillLeader : IScenario
 
     public string Did => "SIGKILL to the process of a leader while all parties train; it is started again with its key";
 
-    public string Expected => "another node takes its slot, the round is committed without its group, nobody trains twice in it, and the next round has the killed node in it";
+    public string Expected =>
+        "another node takes its slot, the round is committed without its group, nobody trains twice in it, "
+        + "and the next round has the killed node in it";
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {

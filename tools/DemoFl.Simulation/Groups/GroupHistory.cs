@@ -17,7 +17,8 @@ internal sealed class GroupHistory(int k, bool ownersAgree, Tally tally)
     /// <summary>Whether any node has left a request.</summary>
     public bool HasAsked { get; private set; }
 
-    public ISiteRecord RecordOf(NodeId site, CoordinatorRules rules) => new Record(this, [.. _records.GetValueOrDefault(site) ?? []], rules);
+    public ISiteRecord RecordOf(NodeId site, CoordinatorRules rules) =>
+        new Record(this, [.. _records.GetValueOrDefault(site) ?? []], rules);
 
     public void OnRecorded(NodeId site, SiteSet set) => _records[site] = [.. _records.GetValueOrDefault(site) ?? [], set];
 
@@ -33,6 +34,9 @@ internal sealed class GroupHistory(int k, bool ownersAgree, Tally tally)
         var labelled = round.Participants.Zip(round.HasGroups ? round.Groups : round.Participants.Select(_ => 0));
         int own = labelled.First(member => member.First == party.Id).Second;
         NodeId[] group = [.. labelled.Where(member => member.Second == own).Select(member => member.First)];
+        var recorded = _records.GetValueOrDefault(party.Id) ?? [];
+        bool isStored = party.StoredParties is not null || recorded.Exists(set => set.Run == round.Run && set.Kind == SiteSetKind.Fixed);
+        Promise.Require(isStored, $"P15: {party.Name} answers before it has stored its group");
         _groups.TryAdd((round.Run, party.Id), group);
         Promise.Require(group.Length >= k, $"P15: {party.Name} answers in a group of {group.Length}");
         Promise.Require(group.Length < 2 * k || !round.HasGroups, $"P15: {party.Name} has a group that could be split");

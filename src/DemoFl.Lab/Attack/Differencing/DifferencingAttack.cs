@@ -57,8 +57,8 @@ internal sealed class DifferencingAttack
         var table = new TextTable("run", "rule", "sites isolated", "best cosine", "share summed", "accuracy", "warned");
         foreach (var row in _rows)
         {
-            string warned = row.Warns ? "yes" : "no";
-            table.Add(row.Scene, row.Rule, $"{row.Found.Isolated}", Shown(row.Found.Cosine), Shown(row.Summed), Shown(row.Accuracy), warned);
+            var (isolated, cosine) = row.Found;
+            table.Add(row.Scene, row.Rule, $"{isolated}", Shown(cosine), Shown(row.Summed), Shown(row.Accuracy), row.Warns ? "yes" : "no");
         }
 
         table.Write(output);

@@ -9,7 +9,7 @@ internal sealed class RunGroups(PartyRecord record)
         ? [.. record.Parties.GroupBy(party => party.Group, (_, group) => group.ToArray())]
         : [];
 
-    /// <summary>Whether a sum can do without a group. With one group, the run has the rounds of <see cref="PartyLossPolicy.Wait"/>.</summary>
+    /// <summary>Whether a sum can do without a group. With one group, every round needs all parties.</summary>
     public bool AreSeveral => _groups.Length > 1;
 
     /// <summary>Adds groups of these parties to a record. Its earlier groups stay as they are.</summary>

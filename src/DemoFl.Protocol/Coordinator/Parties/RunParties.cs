@@ -120,7 +120,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     /// <inheritdoc cref="RunGroups.Missing"/>
     public ImmutableArray<NodeId> MissingFromGroups(Func<NodeId, bool> isThere) => _groups.Missing(isThere);
 
-    /// <summary>Gives the newcomers groups of their own, once there are k of them. In an earlier group, one would be the difference.</summary>
+    /// <summary>Gives the newcomers groups of their own, once they are k. One who joined an earlier group would be exposed.</summary>
     public void GroupNewcomers(Func<NodeId, bool> isEligible, List<CoordinatorEffect> effects)
     {
         if (!KeepsGroups || !IsFixed)
@@ -128,8 +128,8 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
             return;
         }
 
-        var ungrouped = _names.Keys.Except(_record.Parties.Select(party => party.Node));
-        NodeId[] newcomers = [.. ungrouped.Where(party => isEligible(party) && _missedRollCalls.GetValueOrDefault(party) < RollCallAttempts)];
+        var ungrouped = _names.Keys.Except(_record.Parties.Select(party => party.Node)).Where(isEligible);
+        NodeId[] newcomers = [.. ungrouped.Where(party => _missedRollCalls.GetValueOrDefault(party) < RollCallAttempts)];
         if (newcomers.Length >= rules.KMin)
         {
             Store(RunGroups.Extend(_record, newcomers.Select(Named), rules.KMin), effects);
