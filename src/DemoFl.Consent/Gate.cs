@@ -169,7 +169,7 @@ internal sealed record Gate
     {
         var (place, ask) = section;
         var store = new DecisionStore(place);
-        if (!store.Update(ask.Id, known => Stands(known, ask) ? null : PendingAfter(known, section)))
+        if (!store.Update(ask.Id, known => Stands(known, ask) && !LacksNarrowing(known) ? null : PendingAfter(known, section)))
         {
             return false;
         }
@@ -181,6 +181,10 @@ internal sealed record Gate
 
         store.Prune();
         return true;
+
+        // A migrated version of a project has inherited nothing from the others.
+        bool LacksNarrowing(Decision? known) =>
+            known is { State: RequestState.Pending, Narrowed: null } && OwnedProject.InheritedScope(section) is not null;
 
         // Another announcement under a job's number ends the request or the approval of the earlier one, but not its denial.
         bool IsReplaced(Decision other)

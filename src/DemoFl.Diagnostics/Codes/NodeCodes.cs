@@ -160,7 +160,7 @@ internal static class NodeCodes
         "exact-training",
         Owner,
         "Level strict does not cover training, whose exact sums can show the count of a rare category by class.",
-        "Decide on each job with `--require-approval`, accept all with `--allow training`, or refuse them with `level: dp` in a policy."
+        "Decide on each job with `--require-approval`, or refuse them all with `level: dp` in a policy."
     )
     {
         Severity = DiagnosticSeverity.Note,

@@ -261,7 +261,10 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
 
         bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
-        if (job.Declaration.IsAllowedByDefault && (host.AsksBeforeTraining || IsFurtherTraining(job)) && !isAllowed)
+
+        // Allowing training by name only lifts the refusal after a job with an epsilon.
+        bool lacksStandingGrant = job.Declaration.TrainsWeights || !isAllowed;
+        if (job.Declaration.IsAllowedByDefault && (host.AsksBeforeTraining || IsFurtherTraining(job)) && lacksStandingGrant)
         {
             return true;
         }

@@ -177,7 +177,7 @@ public sealed class StandingNodeTests : FolderTests
     public async Task Training_AtANodeThatStays_WaitsForItsOwnerUnlessSheHasGivenAStandingGrant()
     {
         await using var federation = await StartAsync();
-        _ = federation.Start("alice", host => host with { KeepsBook = true, TrainsUnasked = false });
+        _ = federation.Start("alice", host => host with { KeepsBook = true, TrainsUnasked = false, Allowed = ["training"] });
         Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { KeepsBook = true }));
 
         var job = federation.RunAsync(1, Trial);
