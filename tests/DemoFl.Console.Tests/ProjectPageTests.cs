@@ -40,6 +40,9 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         _page = steward.Page;
         _console = analyst.Page;
         steward.Expected = "status of 409";
+        await _console.Locator("#manage").ClickAsync();
+        await _console.GetByLabel("Access token").FillAsync((await File.ReadAllTextAsync(_sites.Folder["token"])).Trim());
+        await _console.Keyboard.PressAsync("Enter");
         await _page.GetByLabel("Your sign-in key").FillAsync(_sites.Key);
         await _page.Keyboard.PressAsync("Enter");
         await OpenProjectsAsync();

@@ -34,6 +34,16 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>Whether the server says that only some of its users can read the job.</summary>
     public bool IsRestricted => Brief.Readers.Count > 0;
 
+    /// <summary>Whether the job has fewer readers than usual. A project's job is usually restricted to its analysts.</summary>
+    public bool IsPrivate
+    {
+        get
+        {
+            string[]? analysts = Declaration == ProjectDeclaration.Proposal ? null : ProjectTerms.Find(Project)?.Scope.Analysts;
+            return IsRestricted && (analysts is null || analysts.Except(Brief.Readers).Any());
+        }
+    }
+
     public Declaration Declaration => Terms.Declaration;
 
     /// <exception cref="WireFormatException">A field is out of its bounds.</exception>

@@ -10,10 +10,11 @@ namespace DemoFl.Relay.Access;
 internal static class JobAccess
 {
     /// <summary>Whether the job is kept out of the server's logs and metrics, whose readers are unknown.</summary>
-    public static bool IsRestricted(JobEntry job) => JobReaders.IsRestricted(job.Settings);
+    public static bool IsRestricted(JobEntry job) => ProjectReaders.ApplyTo(job) || JobReaders.IsRestricted(job.Settings);
 
-    /// <inheritdoc cref="JobReaders.Of"/>
-    public static string[] ReadersOf(JobEntry job) => JobReaders.Of(job.Settings, job.Author);
+    /// <summary>The users besides administrators who can see a restricted job, its author first; empty for another job.</summary>
+    public static string[] ReadersOf(JobEntry job) =>
+        ProjectReaders.ApplyTo(job) ? [.. job.ProjectReaders.DefaultIfEmpty(job.Author)] : JobReaders.Of(job.Settings, job.Author);
 
     /// <summary>Whether a user may see the job. The caller is null without a token, even on the server's machine.</summary>
     public static bool MaySee(Caller? caller, JobEntry job) => !job.IsDeleted && IsReader(caller, job);

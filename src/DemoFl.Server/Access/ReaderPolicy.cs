@@ -27,7 +27,7 @@ internal sealed class ReaderPolicy(ServerSettings settings, CurrentRun current, 
     public void RequireUsers(JobEntry job)
     {
         var users = tokens.All.Concat(members.People).Select(user => user.Name).Append(Caller.Admin);
-        if (JobAccess.ReadersOf(job).Except(users).FirstOrDefault() is { } unknown)
+        if (JobReaders.Of(job.Settings, job.Author).Except(users).FirstOrDefault() is { } unknown)
         {
             throw new JobRefusedException($"readers: the server has no user '{unknown}'. Write users' names, or author, or all.");
         }

@@ -1,4 +1,6 @@
+using DemoFl.Consent;
 using DemoFl.Coordinator;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -74,10 +76,11 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         _givenKeys = job.GivenKeys;
         _isRepeat = true;
         var repeat = new JobSubmission { Name = job.Name, Settings = { job.Settings } };
-        if (JobAccess.IsRestricted(job) && job.Author != caller.Name)
+        if (JobReaders.IsRestricted(job.Settings) && job.Author != caller.Name)
         {
             // The first author stays a reader.
-            repeat.Settings[JobKeyNames.Readers] = string.Join(',', JobAccess.ReadersOf(job).Prepend(caller.Name).Distinct());
+            string[] named = JobReaders.Of(job.Settings, job.Author);
+            repeat.Settings[JobKeyNames.Readers] = string.Join(',', named.Prepend(caller.Name).Distinct());
         }
 
         return repeat;
@@ -129,6 +132,16 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         if (!_isRepeat)
         {
             readers.RequireUsers(entry);
+        }
+
+        if (ProjectReaders.ApplyTo(entry) && ProjectTerms.Find(job.Description.Project) is { } project)
+        {
+            if (!_isRepeat && ProjectReaders.ObjectionTo(entry, project) is { } outsiders)
+            {
+                throw new JobRefusedException(outsiders);
+            }
+
+            entry = ProjectReaders.AddTo(entry, project, Presence);
         }
 
         var checkedJob = new JobSubmission

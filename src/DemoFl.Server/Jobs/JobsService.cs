@@ -123,6 +123,12 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         {
             var ended = Own(Find(number, caller) ?? throw NoJob(number), caller, "resume");
             await (book.Cluster?.FetchAsync(ended, JobStore.SourcesOf(ended), cancellation) ?? Task.CompletedTask);
+            if (ProjectReaders.ApplyTo(ended) && Proposals.ProjectOf(book, ended) is { } project)
+            {
+                // An owner who has removed one of the readers refuses the job.
+                await book.ChangeAsync(number, stored => ProjectReaders.AddTo(stored, project, Presence));
+            }
+
             var job = await book.ResumeAsync(number, clock.GetUtcNow()) ?? throw NoJob(number);
             caller.Audit("resume", job);
             return job;

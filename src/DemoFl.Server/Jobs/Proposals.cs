@@ -30,11 +30,14 @@ internal static class Proposals
     }
 
     /// <summary>The terms that a job proposes; null for any other job, and if they cannot be read.</summary>
-    public static ProjectTerms? TermsOf(JobStore store, JobEntry job)
+    public static ProjectTerms? TermsOf(JobStore store, JobEntry job) => IsNamed(job, name: "") ? ProjectOf(store, job) : null;
+
+    /// <summary>The terms of the project that a job proposes or asks within; null if it has none, or they cannot be read.</summary>
+    public static ProjectTerms? ProjectOf(JobStore store, JobEntry job)
     {
         try
         {
-            string? path = IsNamed(job, name: "") ? JobInput.Project.CopyIn(store.FolderOf(job.Number)) : null;
+            string? path = JobInput.Project.CopyIn(store.FolderOf(job.Number));
             return path is null ? null : ProjectTerms.Find(File.ReadAllText(path));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

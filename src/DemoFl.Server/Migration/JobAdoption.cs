@@ -1,9 +1,13 @@
 using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Access;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>Before release 3, a job's record listed neither its inputs nor its results. The coordinator adds both lists.</summary>
+/// <summary>
+/// Before release 3, a job's record listed neither its inputs nor its results, and before release 9 not the readers of a project's job.
+/// The coordinator adds these lists.
+/// </summary>
 internal sealed class JobAdoption(JobStore store, IJobDesk desk)
 {
     /// <summary>A finished job of an earlier release has no list of results until it is adopted, and is taken as found.</summary>
@@ -15,6 +19,11 @@ internal sealed class JobAdoption(JobStore store, IJobDesk desk)
     /// <summary>Makes a job of an earlier release self-contained, as far as its files are still there. Null for no change.</summary>
     public JobEntry? Adopt(JobEntry job)
     {
+        if (ProjectReaders.ApplyTo(job) && job.ProjectReaders.Count == 0 && Proposals.ProjectOf(store, job) is { } project)
+        {
+            return ProjectReaders.AddTo(job, project, presence: null);
+        }
+
         if (job.Results.Count > 0)
         {
             return null;

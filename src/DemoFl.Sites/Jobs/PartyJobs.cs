@@ -104,7 +104,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
     public void RequireApproval(JobOffer offer)
     {
         Consent.InOneRequest(offer, () => RequireGrants(offer));
-        if (offer.IsRestricted)
+        if (offer.IsPrivate)
         {
             RecordPrivateJob(offer);
         }

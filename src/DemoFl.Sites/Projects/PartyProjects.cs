@@ -224,7 +224,8 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
     {
         var rules = new ProjectRules(terms, scope);
         var job = JobOf(offer);
-        return (job.IsProposal ? null : rules.ObjectionToAuthor(offer.Brief.Author)) ?? rules.ObjectionTo(job);
+        string? ofUsers = rules.ObjectionToAuthor(offer.Brief.Author) ?? rules.ObjectionToReaders(offer.Brief.Readers);
+        return (job.IsProposal ? null : ofUsers) ?? rules.ObjectionTo(job);
     }
 
     private static void RequireWithinScope(JobOffer offer, ProjectGrant project)

@@ -55,6 +55,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     /// <summary>The options with which a command reaches the service.</summary>
     public string[] Connection => ["--server", $"{_server.Address}", "--token-file", Folder["token"], "--proxy", "none"];
 
+    public Uri Pages => _server.Pages!;
+
     /// <summary>Every request that waits for an owner.</summary>
     public ShownRequest[] Pending => [.. Sites.SelectMany(RequestsAt).Where(request => request.IsPending)];
 
@@ -105,6 +107,15 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
             var project = await ProjectCommand.Create().FactsAsync(["show", "trial", .. Connection]);
             return project["standing"]!.AsArray().Single(standing => (string?)standing!["site"] == site)!;
         }
+    }
+
+    /// <summary>Creates a user, whose token is in the file of that name.</summary>
+    public async Task<JobClient> AddUserAsync(string name, string role)
+    {
+        string[] line = ["token", "create", name, "--role", role, "--out", Folder[name], .. Connection];
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(line);
+        Assert.True(exitCode == 0, error);
+        return Connect(Folder[name], _stop.Token);
     }
 
     public Task StewardAsync(string site, params string[] arguments) =>
@@ -226,6 +237,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
             AdminToken = AdminToken.LoadOrCreate(Folder["token"]),
             Folder = Directory.CreateDirectory(Folder["server"]).FullName,
             Port = 0,
+            HttpPort = 0,
         };
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
         var levels = policy.Levels ?? new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict };
@@ -249,9 +261,11 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         await host.RunAsync(NullLoggerFactory.Instance, _stop.Token);
     }
 
-    private JobClient Connect(CancellationToken cancellation)
+    private JobClient Connect(CancellationToken cancellation) => Connect(Folder["token"], cancellation);
+
+    private JobClient Connect(string tokenFile, CancellationToken cancellation)
     {
-        var connection = new OperatorConnection([_server.Address]) { Proxy = ServerProxy.None, LocalTokenFile = Folder["token"] };
+        var connection = new OperatorConnection([_server.Address]) { Proxy = ServerProxy.None, LocalTokenFile = tokenFile };
         return connection.Jobs(TextWriter.Null, cancellation);
     }
 

@@ -62,7 +62,8 @@ internal static class QueueKeys
         QueryKey.Text(
             Readers,
             "NAME[,NAME...]",
-            "the users of a service who can see the job, besides its author and administrators (auto: all, or author with --private-jobs)",
+            "the users of a service who can see the job, besides its author and administrators "
+                + "(auto: all, in a project its analysts, or author with --private-jobs)",
             ','
         ) with
         {

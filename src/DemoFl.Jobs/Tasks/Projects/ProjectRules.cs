@@ -84,6 +84,12 @@ internal sealed class ProjectRules(ProjectTerms terms, ProjectScope scope)
     public string? ObjectionToAuthor(string author) =>
         scope.Analysts.Contains(author) ? null : $"'{TextTable.Printable(author)}' is not among the project's analysts";
 
+    /// <summary>Null if these users may read the results of the project's jobs.</summary>
+    public string? ObjectionToReaders(IEnumerable<string> readers) =>
+        readers.Except(scope.Analysts).FirstOrDefault() is { } removed
+            ? $"the job's reader '{TextTable.Printable(removed)}' is no longer among the project's analysts; resume or submit it again"
+            : null;
+
     private string? ObjectionToWork(ProjectJob job)
     {
         if (job.Work is not { } work)
