@@ -21,6 +21,9 @@ internal sealed class AgreementFollower(
     private LogPosition? _end;
     private volatile ConsensusSnapshot? _newest;
 
+    /// <summary>Whether the run's states are a query's sums, of which only the last is needed.</summary>
+    public required bool IsQuery { get; init; }
+
     public void Recall(ConsensusSnapshot state)
     {
         if (state.Round is { } last)
@@ -110,10 +113,10 @@ internal sealed class AgreementFollower(
             }
         }
 
-        Settle(last, committed, isNews);
+        Settle(last, committed, isNews, isAfterGap: isNews);
     }
 
-    private void Settle(Agreement.RoundCommitted round, int committed, bool isNews)
+    private void Settle(Agreement.RoundCommitted round, int committed, bool isNews, bool isAfterGap = false)
     {
         using var settling = _settling.EnterScope();
         if (round.Round <= _settled)
@@ -123,6 +126,12 @@ internal sealed class AgreementFollower(
         }
 
         _settled = round.Round;
+        if (IsQuery && isAfterGap)
+        {
+            // The query may have failed meanwhile, and have been asked again.
+            models.DiscardBefore(round.Round);
+        }
+
         models.Agreed(round.Round);
         if (round.Result.IsRewind())
         {

@@ -31,6 +31,9 @@ internal sealed record InstitutionSettings
     /// <summary>The port of the HTTP/1.1 pages, a port of their own; 0 takes a free one, null has none.</summary>
     public int? HttpPort { get; init; }
 
+    /// <summary>Whether those pages show results to everybody, and not only to this process's user.</summary>
+    public bool IsHttpTrusted { get; init; }
+
     /// <summary>Where what was agreed on and the models are kept. An institution that is started again goes on from there.</summary>
     public required string Folder { get; init; }
 

@@ -8,7 +8,26 @@ internal static class JobFactory
 {
     /// <summary>Builds the job for nodes with their own data, which the synthetic images of the default <c>data</c> do not fit.</summary>
     /// <inheritdoc cref="Make(JobValues)" path="/exception"/>
-    public static Job MakeForSites(JobValues values) => Make(RuleKey.RequireOwnRootData(values)).WithoutDefaultTestSet(values.Given.Keys);
+    public static Job MakeForSites(JobValues values)
+    {
+        var job = Make(RuleKey.RequireOwnRootData(values)).WithoutDefaultTestSet(values.Given.Keys);
+        if (!values.HasBegun)
+        {
+            RequirePublicBounds(job.Description.Diagnostics);
+        }
+
+        return job;
+    }
+
+    /// <summary>Refuses a new job at real sites whose epsilon would not hold. A local run and one that has begun only warn.</summary>
+    /// <exception cref="SettingsException">The job's diagnostics say that its bounds were drafted from an owner's rows.</exception>
+    public static void RequirePublicBounds(IEnumerable<Diagnostic> ofJob)
+    {
+        if (DraftedBoundsIn(ofJob) is { } objection)
+        {
+            throw new SettingsException(objection);
+        }
+    }
 
     /// <summary>Builds the job, of any task, for <c>Server.StartAsync</c>.</summary>
     /// <exception cref="FormatException">
@@ -41,6 +60,8 @@ internal static class JobFactory
                 Diagnostics = [.. task.Diagnostics(values), .. expressions.Diagnostics, .. job.Description.Diagnostics],
             },
         };
+        var description = job.Description;
+        job = job with { Description = description with { Objection = description.Objection ?? DraftedBoundsIn(description.Diagnostics) } };
         return ProjectKeys.Apply(job, values);
     }
 
@@ -104,4 +125,7 @@ internal static class JobFactory
 
         return (data, model);
     }
+
+    private static string? DraftedBoundsIn(IEnumerable<Diagnostic> diagnostics) =>
+        diagnostics.FirstOrDefault(found => found.Code == TableCodes.BoundsDrafted.Name)?.Text;
 }

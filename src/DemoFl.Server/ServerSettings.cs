@@ -87,6 +87,12 @@ internal sealed record ServerSettings
     /// <summary>Whether the HTTP port asks callers on this machine for a token too.</summary>
     internal bool HttpRequiresToken { get; init; }
 
+    /// <summary>Whether only trusted users reach the HTTP port, so that a server without tokens shows everybody its results.</summary>
+    internal bool IsHttpTrusted { get; init; }
+
+    /// <summary>Whether the operator accepts that any node which reaches a port beyond loopback can join.</summary>
+    internal bool TrustsFirstUse { get; init; }
+
     /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
     internal bool IsLocalRun { get; init; }
 

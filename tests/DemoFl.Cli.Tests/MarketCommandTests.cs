@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using DemoFl.Cli.Commands.Market;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Identity;
 using DemoFl.Institution;
@@ -61,6 +59,11 @@ public sealed class MarketCommandTests
         "Members elsewhere would talk to {address} in plain text. Give the market a certificate by --tls-cert and --tls-key, or accept it by --insecure."
     )]
     [InlineData(
+        "serve --listen 0.0.0.0 --insecure --welcome -1",
+        "Anybody who reaches {address} could join this market and read its listings and sales. Give --roster, or accept that with --open."
+    )]
+    [InlineData("serve --listen 0.0.0.0 --insecure --welcome -1 --open", "--welcome is {n}; it must be 0 to 1000000000.")]
+    [InlineData(
         "serve --peers peers.yaml --ethereum http://127.0.0.1:8545",
         "--peers and --ethereum both choose the contract's host. Give one of the two."
     )]
@@ -82,14 +85,6 @@ public sealed class MarketCommandTests
         Assert.Equal(ExitCode.Usage, exitCode);
         Assert.Matches(Assert.Single(ErrorTable.Rows, r => r.Message == message).Pattern, error.Trim());
     }
-
-    [Theory]
-    [InlineData("0.0.0.0", null, false, true)]
-    [InlineData("0.0.0.0", null, true, false)]
-    [InlineData("0.0.0.0", "members.txt", false, false)]
-    [InlineData("127.0.0.1", null, false, false)]
-    public void Serve_WithoutARoster_WarnsIfOthersReachIt(string address, string? roster, bool isOpen, bool warns) =>
-        Assert.Equal(warns, MarketNotices.OfAccess(IPAddress.Parse(address), roster, isOpen) is not null);
 
     [Fact]
     public async Task Serve_UnderAnotherName_SaysWhereToLook()

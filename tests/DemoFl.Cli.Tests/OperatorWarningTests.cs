@@ -24,17 +24,15 @@ public sealed class OperatorWarningTests : Kits.ConfiguredTests
         };
 
     [Fact]
-    public void Console_BeyondLoopback_WarnsOfMissingTlsAndTokens()
+    public void Console_BeyondLoopback_WarnsOfMissingTls()
     {
         var open = Settings with { Address = IPAddress.Any };
 
-        Assert.Matches("--http-tls", Assert.Single(ServerExposure.OfConsole(open)).Text);
-        Assert.Equal("console-open", Assert.Single(ServerExposure.OfConsole(open with { HttpTls = true, AdminToken = null })).Code);
-        Assert.NotNull(HostWarnings.OfInstitutionConsole(IPAddress.Any, 0));
-        Assert.Empty(ServerExposure.OfConsole(open with { HttpTls = true }));
-        Assert.Empty(ServerExposure.OfConsole(open with { HttpPort = null }));
-        Assert.Empty(ServerExposure.OfConsole(Settings with { AdminToken = null }));
-        Assert.Null(HostWarnings.OfInstitutionConsole(IPAddress.Loopback, 0));
+        Assert.Matches("--http-tls", ServerExposure.OfConsole(open)?.Text);
+        Assert.Null(ServerExposure.OfConsole(open with { HttpTls = true }));
+        Assert.Null(ServerExposure.OfConsole(open with { IsHttpTrusted = true }));
+        Assert.Null(ServerExposure.OfConsole(open with { HttpPort = null }));
+        Assert.Null(ServerExposure.OfConsole(Settings));
     }
 
     [Theory]

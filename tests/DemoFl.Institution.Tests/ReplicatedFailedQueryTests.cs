@@ -51,6 +51,29 @@ public sealed class ReplicatedFailedQueryTests
         Assert.Equal([Start], deaf.Checkpoints().Values.Select(Encoding.UTF8.GetString));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Institution_ThatWasDown_KeepsNoEarlierSumWhenItReturns(bool succeeds)
+    {
+        _query.Rounds = 1;
+        _query.Succeeds = true;
+        await using var alliance = await Alliance.StartAsync(4, _ => JobOf(Alliance.Rules(Rounds)), _ => StubTrainer.Steady());
+        await alliance.CompleteAsync();
+        await Task.WhenAll(alliance.Members.Select(member => member.StopAsync()));
+        var absent = alliance.Members[3];
+        string earlier = Assert.Single(absent.Checkpoints().Keys);
+
+        _query.Rounds = Rounds;
+        _query.Succeeds = succeeds;
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(alliance.StartAsync));
+        await alliance.Members[0].NodeEvents.WhenAsync<NodeEvent.RoundEnded>(ended => ended is ({ Value: > 1 }, null));
+        await alliance.StartAsync(3);
+
+        Assert.Equal(succeeds, (await absent.Institution.Completion.WaitAsync(Patience)).Succeeded);
+        Assert.NotEqual(earlier, Assert.Single(absent.Checkpoints().Keys));
+    }
+
     [Fact]
     public async Task Cluster_QueryFails_KeepsNoSumAndAsksAgainAfterARestart()
     {

@@ -56,6 +56,11 @@ class InstitutionsLedger(LocalLedger):
         if float(keys["epsilon"]):
             (folder / "policy.yaml").write_text("max-epsilon: 1000\n")
             common.append(f"--policy={folder / 'policy.yaml'}")
+            # The tables are synthetic, so their bounds are public.
+            schema = json.loads(keys["schema"].read_text())
+            for field in schema["fields"]:
+                field.pop("drafted", None)
+            keys["schema"].write_text(json.dumps(schema))
         commands = [
             self.host.start(
                 "institution", f"--name={name}", f"--keys={folder / name}-keys", f"--data={table}", f"--folder={folder / place}", *common)

@@ -92,11 +92,6 @@ internal sealed class InstitutionCommand
         string name = parsed.GetValue(_name)!;
         var (address, port) = PlaceOf(parsed, peers, name);
         var stay = DurationText.TryParse(parsed.GetValue(_stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(_stay)} is not a time, such as 30s or 10m.");
-        if (!parsed.GetValue(_httpTrusted))
-        {
-            DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(_httpPort)));
-        }
-
         SharedLogs.Watch();
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
@@ -131,6 +126,7 @@ internal sealed class InstitutionCommand
             Stays = parsed.GetValue(_json) ? null : CommandContext.Current.Output.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => CommandContext.Current.Error.WriteLine($"Saved the model as {path}")),
             Policy = owner.Applied(new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin))),
+            IsHttpTrusted = parsed.GetValue(_httpTrusted),
             Farewell = stay, BeginsWithMajority = parsed.GetValue(_beginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
@@ -232,6 +228,11 @@ internal sealed class InstitutionCommand
         var wanted = LedgerJob.TermsOf(LedgerRun.WithStep(job, folder), data.Train, holders);
         var terms = EarlierRuns.TermsFor(LedgerRun.LedgerIn(folder), job, wanted);
         var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
+        if (hasData && !LedgerRun.LedgerIn(folder).Exists)
+        {
+            RequireStatedPrivacy(job, peers);
+        }
+
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(_keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
@@ -252,6 +253,23 @@ internal sealed class InstitutionCommand
             Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(_httpPort)),
             Proxy = parsed.GetValue(_proxy)!, Folder = folder, Farewell = stay, Terms = terms, Stop = criterion,
         }.RunAsync(CommandContext.Current.Output, parsed.GetValue(_json), parsed.GetValue(_level), stop.Token);
+    }
+
+    /// <summary>Refuses a new ledger whose gradients would be less private than its job suggests.</summary>
+    private static void RequireStatedPrivacy(JobValues job, PeerList peers)
+    {
+        if (LedgerWarnings.OfExactGradients(job).Any() && peers.Members.Any(peer => !peer.Address.IsLoopback))
+        {
+            throw new CliException(
+                "This ledger has no noise, so institutions on other machines would see exact gradients, which can reveal rows. "
+                    + "Set epsilon to add noise, or set it to 0 to accept that."
+            );
+        }
+
+        if (job.HasSchema && new LedgerKeys(job).Cost is not null)
+        {
+            JobFactory.RequirePublicBounds(Tables.OpenQuestions.WarningsForModel(job.ReadSchema(job.Schema), hasEpsilon: true));
+        }
     }
 
     /// <summary>The job with what a federation without a server has by itself.</summary>

@@ -126,10 +126,10 @@ internal sealed class NodeCommand
               demofl node --config node.yaml
               demofl node --server https://fl.example:7070 --name alice --data patients.csv --roster roster.txt --tls-ca ca.crt
               demofl node --server http://127.0.0.1:7070 --name lab --count 10 --data mnist:data/mnist --parts 10
-              demofl node --server https://fl.example:7070 --name bob --trainer unix:/run/user/1000/bob.sock
-              demofl node --server https://fl.example:7070 --name carol --data patients.csv --policy policy.yaml
-              demofl node --server https://a.example:7070,https://b.example:7070,https://c.example:7070 --name dave --data patients.csv
-              demofl node --server https://fl.example:7070 --name erin --stay --dataset trial=trial.csv --require-approval
+              demofl node --server https://fl.example:7070 --name bob --roster roster.txt --trainer unix:/run/user/1000/bob.sock
+              demofl node --server https://fl.example:7070 --name carol --roster roster.txt --data patients.csv --policy policy.yaml
+              demofl node --server https://a.example:7070,https://b.example:7070 --name dave --roster roster.txt --data patients.csv
+              demofl node --config node.yaml --stay --dataset trial=trial.csv --require-approval
               demofl node log --name carol
             """)
         {
@@ -209,6 +209,7 @@ internal sealed class NodeCommand
             KeepsTrying = parsed.GetValue(_keepTrying), Clock = CommandContext.Current.Clock, Dither = parsed.GetValue(_dither),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(_repeatable),
             OpenPage = _page.Read(parsed),
+            TrustsFirstUse = _trust.AllowsFirstUse(parsed),
             Started = () =>
             {
                 TrustWarning.Write(trust);

@@ -36,7 +36,7 @@ internal sealed class ServerOptions
     private readonly Option<bool> _httpTrusted = HostWarnings.HttpTrusted();
     private readonly Option<bool> _httpRequireToken = new("--http-require-token")
     {
-        Description = "Show results in the console only with a token, also on this machine. Use it behind a local reverse proxy.",
+        Description = "Show results in the console only with a token, also to the server's own user on this machine.",
     };
     private readonly Option<DirectoryInfo> _folder = new FolderOption(Flags.Folder, "runs/server")
     {
@@ -193,7 +193,7 @@ internal sealed class ServerOptions
         var fileOptions = ServingOptions.Concat(_tls.Options).OfType<Option<FileInfo?>>();
         var parents = fileOptions.Select(option => parsed.GetValue(option)?.DirectoryName);
         var folders = parents.OfType<string>().Append(settings.Folder);
-        DiagnosticSink.Report(parsed.GetValue(_httpTrusted) ? [] : ServerExposure.OfConsole(settings));
+        DiagnosticSink.Report(ServerExposure.OfConsole(settings));
         DiagnosticSink.Report(ServerExposure.OfSigningKeys(settings.Address, folders));
 
         // A parent process has chosen the folder of a local run.
@@ -212,6 +212,7 @@ internal sealed class ServerOptions
             Port = parsed.GetValue(_port),
             HttpPort = parsed.GetValue(_httpPort),
             HttpTls = parsed.GetValue(_httpTls),
+            IsHttpTrusted = parsed.GetValue(_httpTrusted),
             HttpRequiresToken = parsed.GetValue(_httpRequireToken),
             Chain = _tls.Files(parsed)?.LoadChain(),
             CertificateFiles = _tls.Files(parsed),
@@ -221,6 +222,7 @@ internal sealed class ServerOptions
             Insecure = parsed.GetValue(_insecure),
             Key = key,
             Trust = _trust.Read(parsed, () => Path.Combine(folder, RosterStore.FolderName)),
+            TrustsFirstUse = _trust.AllowsFirstUse(parsed),
             Tokens = parsed.GetValue(_tokens) is { } tokens ? JoinTokens.Load(tokens.FullName) : null,
             AdminToken = token is null ? null : AdminToken.LoadOrCreate(token),
             Folder = folder,

@@ -16,12 +16,20 @@ internal sealed class TrustOptions
         Description = "Certificate of the CA that certifies nodes (see `demofl keys ca`); the server must not hold its key. Reloaded when it changes.",
     };
 
-    public IEnumerable<Option> Options => [_roster, _authority];
+    private readonly Option<bool> _firstUse = new("--trust-on-first-use")
+    {
+        Description = "Work with other machines without a roster or certificates. Anybody can then join, and the server could forge keys.",
+    };
+
+    public IEnumerable<Option> Options => [_roster, _authority, _firstUse];
+
+    public bool AllowsFirstUse(ParseResult parsed) => parsed.GetValue(_firstUse);
 
     public void AddTo(Command command)
     {
         command.Options.Add(_roster);
         command.Options.Add(_authority);
+        command.Options.Add(_firstUse);
     }
 
     /// <param name="parsed">The command line.</param>

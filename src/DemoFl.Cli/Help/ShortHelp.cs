@@ -15,7 +15,7 @@ internal static class ShortHelp
         $"{Simulation} --min-k --min-leaders --min-rows --no-log --on-request --metrics-port --threads --proxy --log";
     private const string Server =
         "--roster --key --tls-cert --tls-key --tls-client-ca --federation-key --tokens --insecure --http-tls --http-trusted "
-        + "--http-require-token --start-or-resume --keep-checkpoints --max-connections --vector-memory-mb --log";
+        + "--trust-on-first-use --http-require-token --start-or-resume --keep-checkpoints --max-connections --vector-memory-mb --log";
 
     /// <summary>By command. The entry of a group of commands, such as <c>job</c>, also applies to its subcommands' options.</summary>
     public static readonly IReadOnlyDictionary<string, string> Omitted = new Dictionary<string, string>
@@ -25,7 +25,7 @@ internal static class ShortHelp
         ["demofl server"] = $"{Server} --cluster --cluster-port --begin-with-majority --keep-jobs",
         ["demofl node"] =
             $"approve {Party} --count --roster --tls-ca --federation-key --token --insecure --approve-roster --allow-plain --no-book "
-            + $"{Sandbox} --runtimes --no-data --keep-trying --list-dataset --page-tls-cert --page-tls-key",
+            + $"{Sandbox} --runtimes --no-data --keep-trying --trust-on-first-use --list-dataset --page-tls-cert --page-tls-key",
         ["demofl institution"] = $"{Party} --begin-with-majority --http-trusted --keep-checkpoints",
         ["demofl data describe"] = "--reset-other",
         ["demofl privacy"] = "cohort",

@@ -5,13 +5,6 @@ namespace DemoFl.Diagnostics;
 /// <summary>The codes about sales and their models. The analyst is the buyer.</summary>
 internal static class MarketCodes
 {
-    public static readonly DiagnosticCode NoRoster = new(
-        "market-no-roster",
-        Operator,
-        "A market on the network has no roster, so anybody who reaches it can join and read its listings and sales.",
-        "Give `--roster`, or `--open` if that is intended."
-    );
-
     public static readonly DiagnosticCode NoGuarantees = new(
         "sale-no-guarantees",
         Analyst,

@@ -89,13 +89,6 @@ internal static class ModelCodes
         "Leave the option out."
     );
 
-    public static readonly DiagnosticCode SolverTensorsExported = new(
-        "solver-tensors-exported",
-        Analyst,
-        "The exported file has a scikit-learn solver's tensors, which hold sums over the parties' rows.",
-        "Add `--solver omit` before you publish it, or `--solver keep` to start another job from it."
-    );
-
     public static readonly DiagnosticCode ScratchInMemory = new(
         "scratch-in-memory",
         Operator,

@@ -5,13 +5,6 @@ namespace DemoFl.Diagnostics;
 /// <summary>The codes about servers, clusters and institutions.</summary>
 internal static class ServerCodes
 {
-    public static readonly DiagnosticCode ConsoleOpen = new(
-        "console-open",
-        Operator,
-        "The HTTP port shows the whole console, with results, to everyone who reaches it.",
-        "Give a server `--admin-token-file`. Or firewall the port, and give `--http-trusted`."
-    );
-
     public static readonly DiagnosticCode ConsoleUnencrypted = new(
         "console-unencrypted",
         Operator,
@@ -173,14 +166,6 @@ internal static class ServerCodes
         Operator,
         "`demofl health` found a server that is not healthy, while another one is.",
         "Check that server's log, and restart it if it is down."
-    );
-
-    public static readonly DiagnosticCode SumsRemain = new(
-        "query-sums-remain",
-        Operator,
-        "The sums of a failed query, which can hold small counts, remain in a replicated run folder, because this member missed the "
-            + "end of the run.",
-        "Delete the run folder on every server or institution."
     );
 
     public static readonly DiagnosticCode CallFailed = new(

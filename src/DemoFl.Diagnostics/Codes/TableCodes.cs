@@ -16,7 +16,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode BoundsDrafted = new(
         "bounds-drafted",
         Analyst,
-        "A job with an epsilon uses bounds and scales that were drafted from an owner's rows. The epsilon does not cover them.",
+        "A job with an epsilon uses bounds and scales that were drafted from an owner's rows. The epsilon does not cover them, "
+            + "so a new job at real sites is refused.",
         "Replace them with narrow bounds from public knowledge, and remove each `drafted` from the schema."
     );
 
@@ -222,13 +223,6 @@ internal static class TableCodes
         "A Parquet file's `ARROW:schema` metadata cannot be parsed. Durations and periods are read as integers, and timestamps may be in "
             + "UTC.",
         "If you use such columns, export the file again with only the columns that you need."
-    );
-
-    public static readonly DiagnosticCode DatabaseUnverified = new(
-        "database-unverified",
-        Owner,
-        "The PostgreSQL server's certificate is not verified, so others on the network could read the rows.",
-        "Add `SSL Mode=VerifyFull` to the connection, or `SSL Mode=Prefer` if you trust the network."
     );
 
     public static readonly DiagnosticCode DatabaseSuperuser = new(

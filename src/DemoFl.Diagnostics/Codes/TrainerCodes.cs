@@ -261,8 +261,7 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode TrainerAddressShared = new(
         "trainer-address-shared",
         Owner,
-        "A Python trainer listens on a port, or in a folder that everyone can write to, so other users of the machine "
-            + "can call or replace it.",
+        "A Python trainer listens in a folder that everyone can write to, so other users of the machine can replace it.",
         "Listen on `unix:PATH` in a private folder, or pass `trust_users=True`."
     );
 

@@ -1,3 +1,4 @@
+using System.Net;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
@@ -54,6 +55,14 @@ internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, E
         }
 
         PortCheck.Require(settings.Address, ports);
+        bool admitsAnyone = settings is { Trust.VouchesForKeys: false, Tokens: null, ClientAuthority: null };
+        if (admitsAnyone && !IPAddress.IsLoopback(settings.Address) && !settings.TrustsFirstUse)
+        {
+            throw new CliException(
+                $"Anybody who reaches {settings.Address} could join as a node. "
+                    + "Give --roster or --federation-key, or accept that with --trust-on-first-use."
+            );
+        }
     }
 
     /// <summary>Exports this process's telemetry until disposed.</summary>

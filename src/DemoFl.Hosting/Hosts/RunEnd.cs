@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Events;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;
 
 namespace DemoFl.Hosting;
@@ -13,13 +14,21 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
     /// <summary>The last commit of a run that has no journal in its folder.</summary>
     public V1.RoundCommittedRecord? LastCommit { get; init; }
 
-    /// <summary>Whether the run's folder is a replica, which keeps a failed query's sums unless the coordinator discards them.</summary>
+    /// <summary>Whether the run's folder is a replica, which may have missed the entry that discards a failed query's sums.</summary>
     public bool IsReplicated { get; init; }
 
     /// <summary>Writes the result files, reports them as events or else as text, and returns the exit code.</summary>
     public int Conclude(EventLines? events)
     {
-        var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded, LastCommit);
+        string? checkpoint = Checkpoint;
+        if (IsReplicated && !Succeeded && !IsInterrupted && !Task.HasModel && checkpoint is not null)
+        {
+            // The others have discarded their sums. After a restart, this member fetches the query's first state from them.
+            JobFolder.DeleteSums(Directory.GetParent(checkpoint)!.Parent!.FullName);
+            checkpoint = null;
+        }
+
+        var (file, answer) = RunResults.Write(Task, checkpoint, Succeeded, LastCommit);
         if (events is null)
         {
             CommandContext.Current.Output.Write(answer is null ? "" : ResultText.Of(answer.ToText(), answer.Diagnostics));
@@ -39,13 +48,6 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
             }
 
             events.Write(new RunLine.Finished(Succeeded, Reason, file, Best?.Path, Best?.Round.Value));
-        }
-
-        if (IsReplicated && !Succeeded && !IsInterrupted && !Task.HasModel && Checkpoint is not null)
-        {
-            DiagnosticSink.Report(
-                ServerCodes.SumsRemain.Of("the failed query's sums, which can hold small counts, remain in the run folder. Delete it.")
-            );
         }
 
         if (Succeeded)

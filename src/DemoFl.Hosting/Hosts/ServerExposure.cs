@@ -10,27 +10,16 @@ internal static class ServerExposure
 {
     private static readonly string[] SigningKeys = ["ca.key", "organiser.key", "ca/ca.key", "organiser/ca.key", "organiser/organiser.key"];
 
-    public static IEnumerable<Diagnostic> OfConsole(ServerSettings server)
+    /// <summary>A server without tokens shows other machines no results, unless its port is trusted.</summary>
+    public static Diagnostic? OfConsole(ServerSettings server)
     {
-        const string OrTrust = "or --http-trusted if only trusted machines reach it.";
-        if (server.HttpPort is null || IPAddress.IsLoopback(server.Address))
-        {
-            yield break;
-        }
-
-        if (server.AdminToken is null)
-        {
-            yield return ServerCodes.ConsoleOpen.Of(
-                $"--http-port shows the whole console, with results, to everyone. Give --admin-token-file, {OrTrust}"
-            );
-        }
-
-        if (!server.HttpTls && !server.Insecure)
-        {
-            yield return ServerCodes.ConsoleUnencrypted.Of(
-                $"--http-port has no TLS, so tokens and results cross the network unencrypted. Give --http-tls, {OrTrust}"
-            );
-        }
+        bool isOnNetwork = server.HttpPort is not null && !IPAddress.IsLoopback(server.Address);
+        return isOnNetwork && server is { AdminToken: not null, HttpTls: false, Insecure: false, IsHttpTrusted: false }
+            ? ServerCodes.ConsoleUnencrypted.Of(
+                "--http-port has no TLS, so tokens and results cross the network unencrypted. "
+                    + "Give --http-tls, or --http-trusted if only trusted machines reach it."
+            )
+            : null;
     }
 
     /// <summary>Looks beside the server's files. A server on loopback is a trial, in which one person has every role.</summary>

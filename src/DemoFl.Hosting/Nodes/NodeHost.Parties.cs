@@ -85,6 +85,14 @@ internal sealed partial record NodeHost
             throw new CliException(string.Join(Environment.NewLine, errors));
         }
 
+        if (!Trust.VouchesForKeys && !TrustsFirstUse && Servers.FirstOrDefault(server => !server.IsLoopback) is { } remote)
+        {
+            throw new CliException(
+                $"The node cannot verify the other nodes' keys, so {remote} could forge them and read its updates. "
+                    + "Give --roster or --federation-key, or accept that with --trust-on-first-use."
+            );
+        }
+
         return options;
     }
 

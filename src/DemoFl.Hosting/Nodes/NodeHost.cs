@@ -37,6 +37,9 @@ internal sealed partial record NodeHost(
     public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
     public ServerTrust? TlsAuthority { get; init; }
     public bool Insecure { get; init; }
+
+    /// <summary>Whether the owner accepts a server on another machine without a roster or certificates.</summary>
+    public bool TrustsFirstUse { get; init; }
     public string Token { get; init; } = "";
 
     /// <summary>Whether a node that does not stay also waits for its server without a limit.</summary>

@@ -9,7 +9,7 @@ internal sealed partial class JobValues
     internal bool HasStoredExpressions { get; private init; }
 
     /// <summary>Whether the job's run has begun, and so keeps its reading of the schema.</summary>
-    private bool HasBegun { get; init; }
+    internal bool HasBegun { get; private init; }
 
     /// <summary>Whether the job continues a ledger of release 3, which read typed durations as seconds.</summary>
     private bool KeepsSeconds { get; init; }

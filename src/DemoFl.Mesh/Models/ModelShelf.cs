@@ -107,7 +107,7 @@ internal sealed class ModelShelf
         }
     }
 
-    /// <summary>Deletes the states before an agreed <see cref="Rewind"/>.</summary>
+    /// <summary>Deletes the states before an agreed <see cref="Rewind"/>, or before a round that may follow one.</summary>
     internal void DiscardBefore(Round rewind)
     {
         using var writing = _writing.EnterScope();

@@ -70,6 +70,7 @@ internal sealed class JoinedNode(LibraryCall call, Party party, JoinOptions opti
                 ? ServerTrust.Follow(authority, FileWarnings.For(authority))
                 : null,
             Insecure = options.Insecure,
+            TrustsFirstUse = options.TrustOnFirstUse,
             Token = options.Token ?? "",
             Floors = new NodePolicy(options.MinLeaders, options.MinK, options.AllowPlain),
             Allowed = OwnerSettings.KnownTasks([.. options.Allow]),

@@ -32,6 +32,9 @@ public sealed class FederationServerOptions
     /// <summary>The certificate of the CA that certifies nodes.</summary>
     public string? FederationKeyFile { get; set; }
 
+    /// <summary>Allows connections between machines without a roster or a federation key.</summary>
+    public bool TrustOnFirstUse { get; set; }
+
     /// <summary>Allows unencrypted connections between machines.</summary>
     public bool Insecure { get; set; }
 
@@ -80,6 +83,7 @@ public sealed class FederationServerOptions
             ["--tokens"] = NameOf(nameof(JoinTokensFile)),
             ["--roster"] = NameOf(nameof(RosterFile)),
             ["--federation-key"] = NameOf(nameof(FederationKeyFile)),
+            ["--trust-on-first-use"] = NameOf(nameof(TrustOnFirstUse)),
             ["--insecure"] = NameOf(nameof(Insecure)),
             ["--tls-cert"] = NameOf(nameof(TlsCertificateFile)),
             ["--tls-key"] = NameOf(nameof(TlsKeyFile)),

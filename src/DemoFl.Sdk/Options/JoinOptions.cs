@@ -20,6 +20,9 @@ public sealed class JoinOptions
     /// <summary>The certificate of the CA that certifies nodes.</summary>
     public string? FederationKeyFile { get; set; }
 
+    /// <summary>Allows connections between machines without a roster or a federation key.</summary>
+    public bool TrustOnFirstUse { get; set; }
+
     /// <summary>Allows unencrypted connections between machines.</summary>
     public bool Insecure { get; set; }
 
@@ -107,6 +110,7 @@ public sealed class JoinOptions
             ["--proxy"] = NameOf(nameof(Proxy)),
             ["--roster"] = NameOf(nameof(RosterFile)),
             ["--federation-key"] = NameOf(nameof(FederationKeyFile)),
+            ["--trust-on-first-use"] = NameOf(nameof(TrustOnFirstUse)),
             ["--insecure"] = NameOf(nameof(Insecure)),
             ["--token"] = NameOf(nameof(Token)),
         };

@@ -55,7 +55,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             options.AdminTokenFile,
         ];
         var folders = files.Select(file => Path.GetDirectoryName(OptionValues.FullPath(file))).OfType<string>().Append(settings.Folder);
-        DiagnosticSink.Report(options.HttpTrusted ? [] : ServerExposure.OfConsole(settings));
+        DiagnosticSink.Report(ServerExposure.OfConsole(settings));
         DiagnosticSink.Report(ServerExposure.OfSigningKeys(settings.Address, folders), ServerExposure.OfFolder(settings.Folder));
     }
 
@@ -76,6 +76,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             Port = options.Port,
             HttpPort = options.HttpPort,
             HttpTls = options.HttpTls,
+            IsHttpTrusted = options.HttpTrusted,
             HttpRequiresToken = options.HttpRequireToken,
             Chain = certificate?.LoadChain(),
             CertificateFiles = certificate,
@@ -87,6 +88,7 @@ internal sealed class ServerService(FederationServerOptions options, ILoggerFact
             Trust = TrustFiles.Read(OptionValues.FullPath(options.RosterFile), OptionValues.FullPath(options.FederationKeyFile), () =>
                 Path.Combine(folder, RosterStore.FolderName)
             ),
+            TrustsFirstUse = options.TrustOnFirstUse,
             Tokens = OptionValues.FullPath(options.JoinTokensFile) is { } tokens ? JoinTokens.Load(tokens) : null,
             AdminToken = AdminToken.LoadOrCreate(token),
             Folder = folder,

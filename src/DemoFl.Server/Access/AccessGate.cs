@@ -24,12 +24,13 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             return Refused(StatusCode.Unimplemented, "The method is not available to any role.");
         }
 
-        var refusal = rule.RoleFor(http.Connection.RemoteIpAddress, isRunning: run is not null) switch
+        var refusal = (run is null ? rule.Idle : rule.Running) switch
         {
             Role.Anyone => null,
+            Role.Observer when LocalCaller.IsOwnUser(http, settings) => null,
             Role.Node => RefusalOfNode(run!.Sessions.Find(http.Request.Headers[SessionTable.TokenHeader].ToString()), origin),
             Role.Institution => RefusalOfInstitution(http, origin),
-            Role.Viewer => RefusalOfUser(http, origin, AccessRole.Viewer),
+            Role.Viewer or Role.Observer => RefusalOfUser(http, origin, AccessRole.Viewer),
             Role.Analyst => RefusalOfUser(http, origin, AccessRole.Analyst),
             Role.Operator => RefusalOfUser(http, origin, AccessRole.Administrator),
             _ => current.Absence(),

@@ -15,7 +15,7 @@ internal enum Role
     /// <summary>An institution that is listed: its TLS certificate holds its key.</summary>
     Institution,
 
-    /// <summary>Any caller on loopback, and a viewer from any address.</summary>
+    /// <summary>The server's own user on its machine, and a viewer from any address.</summary>
     Observer,
 
     /// <summary>A user with any valid token.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Peers;
@@ -8,32 +7,12 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace DemoFl.Relay.Pages;
 
-/// <summary>Authorises the HTTP port. Viewing results needs a token from another machine; downloading always does. Thread-safe.</summary>
+/// <summary>Authorises the HTTP port. Only the server's own user views results without a token; downloads need one. Thread-safe.</summary>
 internal sealed class PageAccess(ServerSettings settings, Authenticator users, AuditLog audit)
 {
-    private static readonly string[] ProxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"];
-
-    /// <summary>Whether a request is from this machine. The headers reveal a reverse proxy on this machine, and DNS rebinding.</summary>
-    public static bool IsLocal(HttpContext http)
-    {
-        if (http.Connection.RemoteIpAddress is not { } peer || !IPAddress.IsLoopback(peer))
-        {
-            return false;
-        }
-
-        if (ProxyHeaders.Any(http.Request.Headers.ContainsKey))
-        {
-            return false;
-        }
-
-        string host = http.Request.Host.Host;
-        if (IPAddress.TryParse(host, out var address))
-        {
-            return IPAddress.IsLoopback(address);
-        }
-
-        return host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
-    }
+    private const string NoTokens =
+        "This server has no tokens, and shows results only to its own user on its machine. "
+        + "Its operator can give --admin-token-file, or --http-trusted if only trusted users reach the port.";
 
     /// <summary>The user; null without a valid token.</summary>
     public Caller? CallerOf(HttpContext http) => users.Identify(http, out _);
@@ -57,13 +36,21 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
             return (StatusCodes.Status503ServiceUnavailable, Authenticator.OutOfSync);
         }
 
-        string line = caller?.Lacks(needed) ?? "The access token is missing, wrong, expired or revoked.";
+        string missing = settings.AdminToken is null ? NoTokens : "The access token is missing, wrong, expired or revoked.";
+        string line = caller?.Lacks(needed) ?? missing;
         var connection = http.Features.GetRequiredFeature<PeerConnection>();
         audit.Record(new AuditEvent(AuditKind.MessageRefused, connection.Peer, null, http.Request.Path.Value!, line), connection.Address);
         http.Response.Headers.WWWAuthenticate = "Bearer";
         return (caller is null ? StatusCodes.Status401Unauthorized : StatusCodes.Status403Forbidden, line);
     }
 
-    /// <summary>A server without an admin token has no tokens to ask for.</summary>
-    private bool IsOpenTo(HttpContext http) => settings.AdminToken is null || (IsLocal(http) && !settings.HttpRequiresToken);
+    private bool IsOpenTo(HttpContext http)
+    {
+        if (settings.AdminToken is null && (settings.IsHttpTrusted || settings.IsLocalRun))
+        {
+            return true;
+        }
+
+        return !settings.HttpRequiresToken && LocalCaller.IsOwnUser(http, settings);
+    }
 }

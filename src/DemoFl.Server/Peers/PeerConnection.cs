@@ -1,3 +1,4 @@
+using System.Net;
 using DemoFl.Protocol;
 using DemoFl.Relay.Audit;
 using Microsoft.AspNetCore.Connections;
@@ -18,6 +19,10 @@ namespace DemoFl.Relay.Peers;
 internal sealed class PeerConnection(
     ConnectionContext connection, PortKind port, AuditLog audit, HostLimits limits, AddressQuota members, Action joined)
 {
+    private readonly Lazy<bool?> _isOfOwnUser = new(() =>
+        connection is { LocalEndPoint: IPEndPoint server, RemoteEndPoint: IPEndPoint client } ? SocketUsers.AreSame(server, client) : null
+    );
+
     private string? _node;
     private int _hasJoined;
     private int _hasReported;
@@ -40,6 +45,9 @@ internal sealed class PeerConnection(
     /// before the TLS handshake.
     /// </summary>
     public Hash256 Binding { get; set; }
+
+    /// <summary>Whether the other end is a process of the server's own user; null if this system does not say.</summary>
+    public bool? IsOfOwnUser => _isOfOwnUser.Value;
 
     public bool IsJoined => Volatile.Read(ref _hasJoined) != 0;
 

@@ -64,7 +64,7 @@ internal sealed class CoordinatorCalls(
             current.Require();
         }
 
-        // The gate asks for no token on loopback.
+        // The gate asks the server's own user for no token.
         var caller = users.Identify(context.GetHttpContext(), out _);
         var status = current.StatusFor(caller);
         status.RosterVersion = members.Version;

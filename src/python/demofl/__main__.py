@@ -20,7 +20,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python3 -m demofl", description="Serve a trainer to a DemoFl node, or a strategy to its server, on this machine.")
     parser.add_argument("trainer", help="FILE.py:NAME or MODULE:NAME of a trainer or strategy, or of a class or function that makes one; NAME is 'trainer' without")
     parser.add_argument("--listen", required=True, metavar="ADDRESS", help="unix:PATH or http://127.0.0.1:PORT")
-    parser.add_argument("--trust-users", action="store_true", help="do not warn that other users of this machine can reach ADDRESS")
+    parser.add_argument("--trust-users", action="store_true", help="let other users of this machine call a port, or replace a socket")
     parser.add_argument(
         "--ignore-warning", action="append", default=[], metavar="CODE", help="hide a warning that you expect; repeatable, or with commas")
     arguments = parser.parse_args()

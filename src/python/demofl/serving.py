@@ -17,6 +17,7 @@ import grpc
 
 from ._hooks import is_strategy, resolve_again
 from ._service import TrainerService
+from ._serving import callers
 from ._serving.strategy_service import StrategyService
 from ._warnings import JobWarnings, sent_to, warn
 from .strategy import Strategy
@@ -61,27 +62,27 @@ def start(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool 
     ``address`` is ``unix:PATH``, a socket that only this user may open, or ``http://127.0.0.1:PORT``, where port 0 takes a free one. Raises
     :class:`AddressError` for any other: who can call a trainer can see what its data teach.
 
-    A trainer on a port, or in a folder that everyone can write to, gives a warning unless you ``trust_users`` of this machine.
+    On Linux a port answers only this user's processes, and on macOS a trainer needs a socket. A socket in a folder that everyone can
+    write to gives a warning. None of this applies if you ``trust_users`` of this machine.
     The trainer's warnings are issued here and passed to its node, apart from those whose codes are in ``ignore_warnings``.
     """
     issued = JobWarnings(ignore_warnings=ignore_warnings)
     if is_strategy(trainer):
-        return _listen(StrategyService(trainer), address)
+        return _listen(StrategyService(trainer), address, trust_users=trust_users)
     if not trust_users:
         with sent_to(issued.add):
-            _warn_if_shared(_target(address))
+            _check_sharing(_target(address))
     resolve_again(trainer)
-    return _listen(TrainerService(trainer, issued), address)
+    return _listen(TrainerService(trainer, issued), address, trust_users=trust_users)
 
 
-def _warn_if_shared(target: str) -> None:
+def _check_sharing(target: str) -> None:
     if sys.platform == "win32":  # a port is the only choice there
         return
     remedy = "Listen on unix:PATH in a private folder. If you trust all users, pass trust_users=True or --trust-users."
     if not target.startswith("unix:"):
-        warn(
-            "trainer-address-shared", "",
-            f"Every user of this machine can call a trainer on a port, and gets its unmasked updates. {remedy}")
+        if not callers.can_identify():
+            raise AddressError(f"On this system, every user could call a trainer on a port and get its unmasked updates. {remedy}")
         return
     folder = os.path.dirname(os.path.abspath(target[len("unix:"):]))
     if os.path.isdir(folder) and os.stat(folder).st_mode & stat.S_IWOTH:
@@ -90,13 +91,18 @@ def _warn_if_shared(target: str) -> None:
             f"Every user of this machine can write to {folder}, and so can take the trainer's place there. {remedy}")
 
 
-def _listen(service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None) -> Server:
+def _listen(
+    service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None, trust_users: bool = False,
+) -> Server:
     """With ``threads``, any number of calls may wait for one."""
     target = _target(address)
     # A strategy's memory arrives in one message, and may be several times the size of the model.
     limits = [("grpc.max_receive_message_length", -1)] if isinstance(service, StrategyService) else []
+    guard = callers.OwnUserOnly()
+    is_guarded = not trust_users and not target.startswith("unix:") and callers.can_identify()
     server = grpc.server(
         futures.ThreadPoolExecutor(max_workers=threads or _THREADS, thread_name_prefix="demofl"),
+        interceptors=[guard] if is_guarded else None,
         maximum_concurrent_rpcs=None if threads else _MAX_CALLS,
         # Otherwise a second trainer on the same port would silently take half of the calls.
         options=[("grpc.so_reuseport", 0), *limits, *(_LONG_QUEUE if threads else ())])
@@ -112,8 +118,9 @@ def _listen(service: Union[TrainerService, StrategyService], address: str, threa
             os.umask(mask)
     if port == 0:
         raise AddressError(f"cannot listen on {address}: it is in use, or its folder is missing or not writable")
+    guard.listening = f"{target.rsplit(':', 1)[0]}:{port}"
     server.start()
-    return Server(server, address if mask is not None else f"http://{target.rsplit(':', 1)[0]}:{port}")
+    return Server(server, address if mask is not None else f"http://{guard.listening}")
 
 
 def serve(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False, ignore_warnings: Iterable[str] = ()) -> None:

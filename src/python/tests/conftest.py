@@ -118,7 +118,7 @@ def serve():
     opened = []
 
     def start(trainer, address="http://127.0.0.1:0", **options):
-        server = demofl.start(trainer, address, trust_users=True, **options)
+        server = demofl.start(trainer, address, **{"trust_users": not sys.platform.startswith("linux"), **options})
         caller = Caller(server.address)
         opened.extend([caller.channel.close, server.stop])
         return caller

@@ -20,6 +20,25 @@ public sealed class SchemaWarningTests : FolderTests
         Assert.Empty(WarningsOf(draft.Replace("\"drafted\": true", "", StringComparison.Ordinal), task, "epsilon=1"));
     }
 
+    [Theory]
+    [InlineData("task=training")]
+    [InlineData("task=statistics")]
+    public async Task Job_AtSitesWithAnEpsilonAndDraftedBounds_IsRefusedUnlessItHasBegun(string task)
+    {
+        string table = Folder.Write("t.csv", $"dose,y\n{string.Concat(Enumerable.Range(0, 60).Select(i => $"{i}.5,{i % 2 == 0}\n"))}");
+        string draft = TableDescription.Of(table, "y").ToFileJson();
+        string[] keys = [$"schema={Folder.Write("s.json", draft)}", task, "epsilon=1"];
+        await using var service = await Projects.ProjectService.StartAsync(sites: 0);
+
+        var atServer = Assert.Throws<SettingsException>(() => JobFactory.MakeForSites(JobFile.Read(null, keys)));
+        var atService = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(["project=none", .. keys]));
+
+        Assert.All([atServer.Message, atService.Message], text => Assert.Contains("'dose' were drafted", text, StringComparison.Ordinal));
+        JobFactory.MakeForSites(JobFile.Read(null, keys).ForResuming());
+        Folder.Write("s.json", draft.Replace("\"drafted\": true", "", StringComparison.Ordinal));
+        Assert.Equal(1u, await service.SubmitAsync(["project=none", .. keys]));
+    }
+
     [Fact]
     public void Model_WithTextColumns_NamesThoseThatAreNeitherExcludedNorIdentifiers()
     {

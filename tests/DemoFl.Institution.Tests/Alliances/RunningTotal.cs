@@ -11,10 +11,12 @@ internal sealed class RunningTotal(int rounds) : IRoundSubject
 
     public string Name => Subject;
 
+    public int Rounds { get; set; } = rounds;
+
     public bool Succeeds { get; set; } = true;
 
     public NextStep Next(SubjectState state) =>
-        state.Content.Span.Count((byte)'+') >= rounds
+        state.Content.Span.Count((byte)'+') >= Rounds
             ? new NextStep.End(Succeeds, "summed")
             : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Subject, state.Hash, 1)));
 

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Reflection;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Peers;
@@ -28,16 +27,6 @@ public sealed class AccessTableTests : FolderTests
         Assert.True(Generated.Length >= 15, "The generated services are not found any more.");
         Assert.Equal(Generated.Order(StringComparer.Ordinal), AccessTable.Rules.Keys.Order(StringComparer.Ordinal));
     }
-
-    [Theory]
-    [InlineData("127.0.0.1", Role.Anyone)]
-    [InlineData("::1", Role.Anyone)]
-    [InlineData("::ffff:127.0.0.1", Role.Anyone)]
-    [InlineData("192.0.2.1", Role.Viewer)]
-    [InlineData("::ffff:192.0.2.1", Role.Viewer)]
-    [InlineData(null, Role.Viewer)]
-    internal void RoleFor_Status_NeedsATokenBeyondThisMachine(string? caller, Role expected) => Assert.Equal(
-        expected, AccessTable.Rules["/demofl.v1.Coordinator/GetStatus"].RoleFor(caller is null ? null : IPAddress.Parse(caller), isRunning: true));
 
     [Theory]
     [MemberData(nameof(Members))]

@@ -11,9 +11,11 @@ patches:
   - target: { kind: StatefulSet, name: demofl-server }
     patch: |-
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --insecure }
+      - { op: add, path: /spec/template/spec/containers/0/args/-, value: --trust-on-first-use }
   - target: { kind: StatefulSet, name: demofl-node }
     patch: |-
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --insecure }
+      - { op: add, path: /spec/template/spec/containers/0/args/-, value: --trust-on-first-use }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --data=generated }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --parts=5 }
       - { op: add, path: /spec/template/spec/containers/0/args/-, value: --index=$(POD_INDEX) }

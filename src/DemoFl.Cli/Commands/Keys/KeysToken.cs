@@ -32,7 +32,7 @@ internal static class KeysToken
               demofl keys token --out tokens.txt
               demofl keys token --out tokens.txt --valid 12h
               demofl server job.yaml --tokens tokens.txt
-              demofl node --server https://fl.example.org:7070 --data data.csv --token demofl-join-...
+              demofl node --server https://fl.example.org:7070 --data data.csv --roster roster.txt --token demofl-join-...
             """) { file, valid, json };
         command.SetRefusingAction((parsed, _) =>
         {

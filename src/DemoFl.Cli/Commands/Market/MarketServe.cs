@@ -65,7 +65,7 @@ internal sealed class MarketServe
     {
         Description = "File of the accounts that may join, one per line (see `demofl market invite`). Default: anybody may.",
     };
-    private readonly Option<bool> _open = new("--open") { Description = "Anybody may join: do not warn that there is no --roster." };
+    private readonly Option<bool> _open = new("--open") { Description = "Let anybody on the network join, without a --roster." };
     private readonly Option<int> _rateLimit = new("--rate-limit")
     {
         Description = "Sustained calls per second from one IP address.",
@@ -142,7 +142,6 @@ internal sealed class MarketServe
         PortCheck.Require(settings.Address, ("--port", settings.Port));
         using var export = new OtlpExport("demofl-market", parsed.GetValue(_name)!);
         await using var others = await JoinAsync(parsed, settings);
-        DiagnosticSink.Report(MarketNotices.OfAccess(settings.Address, settings.Roster, parsed.GetValue(_open)));
         MarketNotices.AskForBackup(settings.Folder, MarketChain.KeyFile, "the market's fees and sales");
         await using var server = await MarketServer.StartAsync(
             others is null ? settings : settings with { Chain = others.Chain },
@@ -230,6 +229,14 @@ internal sealed class MarketServe
         if (parsed.GetValue(_open) && parsed.GetValue(_roster) is not null)
         {
             throw new CliException("--open admits anybody, and --roster only its accounts. Give one of the two.");
+        }
+
+        if (!IPAddress.IsLoopback(address) && !parsed.GetValue(_open) && parsed.GetValue(_roster) is null)
+        {
+            throw new CliException(
+                $"Anybody who reaches {address} could join this market and read its listings and sales. "
+                    + "Give --roster, or accept that with --open."
+            );
         }
 
         decimal welcome = parsed.GetValue(_welcome);

@@ -27,7 +27,7 @@ internal static class ModelExport
         };
         var solver = new Option<string?>("--solver")
         {
-            Description = "Whether to export the pooled sums that a scikit-learn solver stores. Default: keep them, and warn.",
+            Description = "Whether to export the pooled sums that a scikit-learn solver stores. Default: omit. Keep them to start another job.",
         };
         solver.AcceptOnlyFromAmong(SolverTensors.Keep, SolverTensors.Omit);
         var json = Facts.JsonOption();
@@ -55,10 +55,9 @@ internal static class ModelExport
             var kind = parsed.GetValue(format) ?? FormatOf(path);
             var pairs = Safetensors.ForLoaders(Pairs(parsed.GetRequiredValue(metadata), kind));
             var checkpoint = Checkpoint.Load(source);
-            if (parsed.GetValue(solver) == SolverTensors.Omit)
+            bool omitsSolver = parsed.GetValue(solver) != SolverTensors.Keep && SolverTensors.AreIn(checkpoint);
+            if (omitsSolver)
                 checkpoint = SolverTensors.RemoveFrom(checkpoint);
-            else if (parsed.GetValue(solver) is null && SolverTensors.AreIn(checkpoint))
-                DiagnosticSink.Report(SolverTensors.Warning);
             WholeFile.Write(path, stream =>
             {
                 if (kind == NpzName) Npz.Write(stream, checkpoint.Layout, checkpoint.Values);
@@ -72,6 +71,7 @@ internal static class ModelExport
             Facts.Write(parsed, json, facts, output =>
             {
                 output.WriteLine($"{path}: {parameters:N0} parameters as {kind}, {bytes:N0} bytes.");
+                if (omitsSolver) output.WriteLine("The solver's sums are left out. To start another job from the file, add --solver keep.");
                 if (steps.Length > 0) output.WriteLine("The weights expect scaled inputs. With the file's tensors w:");
                 Array.ForEach(steps, step => output.WriteLine($"  {step}"));
             });

@@ -8,11 +8,6 @@ internal static class SolverTensors
     public const string Keep = "keep";
     public const string Omit = "omit";
 
-    public static readonly Diagnostic Warning = ModelCodes.SolverTensorsExported.Of(
-        "the exported file has the solver's tensors, which hold sums over the parties' rows. "
-            + "Add --solver omit before you publish it, or --solver keep to start another job from it."
-    );
-
     private static readonly string[] Names = ["solver.moments", "solver.squares", "solver.totals", "solver.vectors", "solver.curvature"];
 
     public static bool AreIn(Checkpoint checkpoint) => Names.All(name => checkpoint.Layout.Tensors.Any(tensor => tensor.Name == name));

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 
 namespace DemoFl.Cli.Commands;
 
@@ -7,7 +6,10 @@ namespace DemoFl.Cli.Commands;
 internal static class HostWarnings
 {
     public static Option<bool> HttpTrusted() =>
-        new("--http-trusted") { Description = "Only trusted machines reach --http-port: do not warn that it lacks TLS or tokens." };
+        new("--http-trusted")
+        {
+            Description = "Only trusted users reach --http-port: it needs no TLS, and a host without tokens shows everybody its results.",
+        };
 
     /// <summary>Takes the words of the command line itself, without those of a configuration file or profile.</summary>
     public static Diagnostic? OfProxyLogin(string[] args)
@@ -22,11 +24,4 @@ internal static class HostWarnings
             )
             : null;
     }
-
-    public static Diagnostic? OfInstitutionConsole(IPAddress address, int? httpPort) =>
-        httpPort is null || IPAddress.IsLoopback(address)
-            ? null
-            : ServerCodes.ConsoleOpen.Of(
-                "--http-port shows the whole console, with results, to everyone who reaches it. Firewall the port, and give --http-trusted."
-            );
 }

@@ -111,6 +111,14 @@ internal sealed class PostgresSession : QuerySession
 
     private async Task<DbDataReader> ExecuteAsync()
     {
+        if (_isUnverified)
+        {
+            throw Query.Malformed(
+                "its server is on another machine and is not verified, so others on the network could read the password and the rows; "
+                    + "add SSL Mode=VerifyFull to the connection, or SSL Mode=Prefer if you trust the network"
+            );
+        }
+
         try
         {
             await _connection.OpenAsync(Cancellation);
@@ -126,16 +134,6 @@ internal sealed class PostgresSession : QuerySession
         }
 
         _isConnected = true;
-        if (_isUnverified)
-        {
-            Query.Warn(
-                TableCodes.DatabaseUnverified.Of(
-                    "The database server is not verified, so others on the network could read the rows. Add SSL Mode=VerifyFull to the "
-                        + "connection, or SSL Mode=Prefer if you trust the network."
-                )
-            );
-        }
-
         if (_connection.PostgresParameters.GetValueOrDefault("is_superuser") == "on")
         {
             Query.Warn(

@@ -44,16 +44,15 @@ def test_an_estimators_settings_are_the_defaults_of_every_job(service):
     assert resumed.warnings == []
 
 
-def test_an_export_can_omit_the_solvers_sums():
+def test_an_export_omits_the_solvers_sums_unless_it_is_told_to_keep_them():
     linear = pytest.importorskip("sklearn.linear_model")
     from demofl.scikit import SklearnTrainer
     SklearnTrainer(linear.Ridge(), np.eye(2), [0, 1]).save_start("start")
     safetensors.save("fit.safetensors", {**dict(reversed(safetensors.load("start").items())), "coef": [2, 3]})
-    for options, warnings in [([], ["solver-tensors-exported"]), (["--solver=keep"], []), (["--solver=omit"], [])]:
-        said = []
+    for options, has_sums in [(["--solver=keep"], True), (["--solver=omit"], False), ([], False)]:
         with Process(["model", "export", "fit.safetensors", "--out=out.safetensors", *options]) as process:
-            list(process.events(receiver=said.append))
-        assert [notice.diagnostic.code for notice in said] == warnings
+            list(process.events())
+        assert ("solver.moments" in safetensors.load("out.safetensors")) == has_sums
     np.testing.assert_equal(safetensors.load("out.safetensors"), {"coef": [2, 3], "intercept": [0]})
 
 
