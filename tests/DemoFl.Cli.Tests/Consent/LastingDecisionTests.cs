@@ -11,7 +11,7 @@ public sealed class LastingDecisionTests
 {
     private static readonly string[] Ages = ["task=table-one", "columns=age"];
     private static readonly string[] Doses = ["task=table-one", "columns=dose"];
-    private static readonly string[] Curves = ["task=survival", "formula=Surv(age, died) ~ 1"];
+    private static readonly string[] Curves = ["task=survival", "formula=Surv(age, died) ~ 1", "exact-curves=true"];
 
     [Fact]
     public async Task Project_ProposedAgainAndApproved_KeepsHerNarrowingAndHerDenial()
@@ -64,6 +64,9 @@ public sealed class LastingDecisionTests
         Assert.Contains("\"ended\"", log, StringComparison.Ordinal);
         Assert.DoesNotContain("denied", log, StringComparison.Ordinal);
         await service.FailureAsync(await service.SubmitAsync(Ages), "ended");
+
+        var (reopened, _) = await ApproveCommand.Create().RunAsync("1", "--state", service.Folder["north"]);
+        Assert.Contains("You had ended this project", reopened, StringComparison.Ordinal);
     }
 
     [Fact]
