@@ -117,6 +117,11 @@ internal sealed class InstitutionCommand
         using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         using var datasets = new DatasetCatalog(_data.Read(parsed), owner, [name]);
         await datasets.OpenAsync(isForOneJob: true, logging, stop.Token);
+        if (job.Rules.Noise is { Unit: not PrivacyUnit.Owner })
+        {
+            RequireRowGuarantee(_data.Read(parsed).SourceFor(owner), stop.Token);
+        }
+
         var (rules, record, books) = owner.Open(name);
         var settings = new InstitutionSettings
         {
@@ -246,6 +251,10 @@ internal sealed class InstitutionCommand
             // Without noise nothing is charged, so the disclosure log is not opened.
             var spending = new LedgerKeys(job).Cost is null ? null : source.SpendingOf(0, owner.Budget);
             gate = new AnswerGate(rules, record, spending);
+            if (new LedgerKeys(job).Cost is not null)
+            {
+                RequireRowGuarantee(source, stop.Token);
+            }
         }
 
         return await new LedgerInstitution
@@ -269,6 +278,26 @@ internal sealed class InstitutionCommand
         if (job.HasSchema && new LedgerKeys(job).Cost is not null)
         {
             JobFactory.RequirePublicBounds(Tables.OpenQuestions.WarningsForModel(job.ReadSchema(job.Schema), hasEpsilon: true));
+        }
+    }
+
+    /// <summary>Refuses an epsilon per row for persons with several rows, until the owner has approved that.</summary>
+    private static void RequireRowGuarantee(DataSource? data, CancellationToken cancellation)
+    {
+        if (data is not { IsTable: true, Place: { } table } || RowGuarantee.AskFor(data.Spec, data.BookOf(0), cancellation) is not { } ask)
+        {
+            return;
+        }
+
+        // The owner's commands find a table's requests by its log.
+        OwnerBook.Open(data.BookOf(0));
+        var section = new Section(ConsentPlace.OfDataset(Path.GetFullPath(table), data.BookOf(0)), ask);
+        if (Gate.Silent.Decide([section]).Blocking is not null)
+        {
+            throw new CliException(
+                $"An epsilon protects a row, and some persons have several rows in {table}. "
+                    + $"Offer one row for each person, or accept that with `demofl approve {ask.Id} --table {table} --state {data.State}`."
+            );
         }
     }
 

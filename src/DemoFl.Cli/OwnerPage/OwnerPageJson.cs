@@ -143,7 +143,7 @@ internal sealed record RequestView(
         {
             { Kind: AskKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
             { Kind: AskKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-            { Kind: AskKind.Question or AskKind.Filter or AskKind.Workspace } => [request.Title],
+            { Kind: AskKind.Question or AskKind.Filter or AskKind.Workspace or AskKind.Guarantee } => [request.Title],
             { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
             _ => [],
         };

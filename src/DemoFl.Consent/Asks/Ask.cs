@@ -22,6 +22,7 @@ internal static class AskKind
     public const string Person = "person";
     public const string Project = "project";
     public const string Workspace = "workspace";
+    public const string Guarantee = "guarantee";
 }
 
 /// <summary>

@@ -98,9 +98,10 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <param name="view">The party's view of the job's dataset, with its plan.</param>
     /// <param name="code">Its training code, or null.</param>
     /// <param name="lastWrite">The time at which the dataset last changed.</param>
+    /// <param name="ofRows">The job's <see cref="RowGuarantee"/>, or null.</param>
     /// <exception cref="NodeRefusedException">The job is refused or denied, or waits for the owner.</exception>
     /// <exception cref="UnreadTableException">The plan must first be evaluated on the table.</exception>
-    public void Require(JobOffer job, PartyDataset view, TrainingTerms? code, Func<DateTime?> lastWrite)
+    public void Require(JobOffer job, PartyDataset view, TrainingTerms? code, Func<DateTime?> lastWrite, Section? ofRows = null)
     {
         if (view.Plan?.Objection(job.Terms.KMin, host.MinRows) is { } objection)
         {
@@ -111,7 +112,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         if (view.Plan is not { NeedsApproval: true } offer)
         {
             var ofCode = code is null ? null : new JobCodeAsk(code.Store, code.Code, code.Request);
-            RequireJob(job, NeedsApproval(job) ? new Section(Jobs, AskOf(job)) : null, ofCode);
+            RequireJob(job, NeedsApproval(job) ? new Section(Jobs, AskOf(job)) : null, ofCode, ofRows);
             return;
         }
 
@@ -131,12 +132,12 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
 
     /// <summary>Returns if the owner has approved an announcement of a job and a version of its code. Either can be null.</summary>
     /// <exception cref="NodeRefusedException">One is denied, or waits for the owner.</exception>
-    public void RequireJob(JobOffer job, Section? ofJob, JobCodeAsk? code)
+    public void RequireJob(JobOffer job, Section? ofJob, JobCodeAsk? code, Section? ofRows = null)
     {
         try
         {
             code?.Store.Keep(code.Archive);
-            Section?[] sections = [ofJob, code?.Section];
+            Section?[] sections = [ofJob, code?.Section, ofRows];
             RequireGrants(job, [.. sections.OfType<Section>()]);
         }
         catch (Exception e) when (Refusals.IsExpected(e))

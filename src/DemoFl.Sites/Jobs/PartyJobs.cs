@@ -7,6 +7,7 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Relay.Jobs;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -16,6 +17,7 @@ namespace DemoFl.Sites;
 internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int party, ILoggerFactory logging) : IJobOwner, IAsyncDisposable
 {
     private readonly string _name = host.NameOf(party);
+    private volatile CountedRows? _counted;
 
     /// <summary>Created at first use, because a project finds its dataset's place through this object.</summary>
     private JobConsent Consent =>
@@ -201,8 +203,43 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         var dataset = DatasetOf(offer);
         var training = code as CodeRun;
-        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite);
+        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, RowGuaranteeOf(offer, dataset));
         training?.RequireStarted(offer);
+    }
+
+    /// <summary>Null unless the job has an epsilon per row, and a person of the table has several rows.</summary>
+    /// <exception cref="Node.UnreadTableException">The table must first be read, which takes too long for a join.</exception>
+    private Section? RowGuaranteeOf(JobOffer offer, NodeDataset dataset)
+    {
+        string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
+        if (!host.KeepsBook || offer.Terms.Noise is null or { Unit: PrivacyUnit.Owner } || !Datasets.IsTable(spec))
+        {
+            return null;
+        }
+
+        var written = dataset.LastWrite();
+        if (_counted is { } counted && counted.Run == offer.Run && counted.Written == written)
+        {
+            return counted.Section;
+        }
+
+        throw new Node.UnreadTableException(null, offer.Terms) { Work = Count };
+
+        void Count(CancellationToken cancellation)
+        {
+            try
+            {
+                var source = PlaceOf(offer);
+                var ask = RowGuarantee.AskFor(spec, source.Book, cancellation);
+                var section = ask is null ? null : new Section(source.Place, ask) { IsOutdated = () => dataset.LastWrite() != written };
+                _counted = new CountedRows(offer.Run, written, section);
+            }
+            catch (Exception e) when (Refusals.IsExpected(e))
+            {
+                var holdup = FullDisk.Caused(e) ? Holdup.DiskFault : Holdup.Unreadable;
+                throw holdup.ToException(_name, Refusals.Line(e).TrimEnd('.'));
+            }
+        }
     }
 
     /// <summary>The job's training code or site functions; null if it has neither.</summary>
@@ -344,4 +381,6 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         public void BeforeVector() => (code as CodeRun)?.Terms.EnterTable?.Invoke();
     }
+
+    private sealed record CountedRows(RunId Run, DateTime? Written, Section? Section);
 }
