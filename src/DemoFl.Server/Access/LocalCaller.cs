@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace DemoFl.Relay.Access;
 
-/// <summary>Recognises the callers who need no token to read: processes of the server's own user, who could read its folder anyway.</summary>
+/// <summary>Recognises the callers who read without a token: those of the server's own user, who could read its folder anyway.</summary>
 internal static class LocalCaller
 {
     private static readonly string[] ProxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"];

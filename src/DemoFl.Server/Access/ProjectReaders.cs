@@ -7,7 +7,7 @@ using DemoFl.V1;
 
 namespace DemoFl.Relay.Access;
 
-/// <summary>The readers of a project's jobs. Owners have approved the project for its analysts, so a job can name fewer, but no others.</summary>
+/// <summary>The readers of a project's jobs. Owners approve a project for its analysts, so a job can name no others.</summary>
 internal static class ProjectReaders
 {
     /// <summary>Whether a job asks within a project. A proposal has no results, and is listed like any other job.</summary>

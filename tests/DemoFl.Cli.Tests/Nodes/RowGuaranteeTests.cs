@@ -22,7 +22,8 @@ public sealed class RowGuaranteeTests : FolderTests
     {
         await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
         string table = service.Folder.Write("north.csv", Visits);
-        string[] job = ["project=none", "task=statistics", $"schema={Folder.Write("s.json", Schema)}", "epsilon=1", "parties=3"];
+        string schema = Folder.Write("s.json", Schema);
+        string[] job = ["project=none", "task=statistics", $"schema={schema}", "epsilon=1", "sites=east,north,south"];
 
         uint number = await service.SubmitAsync(job);
         await service.UntilWaitingAsync(number, "north (it waits for its owner's approval");

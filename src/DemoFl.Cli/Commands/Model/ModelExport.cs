@@ -27,7 +27,7 @@ internal static class ModelExport
         };
         var solver = new Option<string?>("--solver")
         {
-            Description = "Whether to export the pooled sums that a scikit-learn solver stores. Default: omit. Keep them to start another job.",
+            Description = "Whether to export a scikit-learn solver's pooled sums, from which another job can start. Default: omit.",
         };
         solver.AcceptOnlyFromAmong(SolverTensors.Keep, SolverTensors.Omit);
         var json = Facts.JsonOption();
