@@ -108,6 +108,11 @@ internal sealed class NodeCommand
             + "or a site still waits for you, and --require-approval overrides this.",
     };
 
+    private readonly Option<bool> _allowContinue = new("--allow-continue")
+    {
+        Description = "Join training with on-party-lost: continue without its approval. If this site drops out, the sums reveal its update.",
+    };
+
     private readonly Option<bool> _approveRoster = new(Flags.ApproveRoster)
     {
         Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
@@ -146,7 +151,7 @@ internal sealed class NodeCommand
             _servers, _proxy, _name, _count, _keys, _tlsAuthority, _token, _allowPlain, _allow, _minLeaders, _minKMin, _minRows, _noBook, _stay, _keepTrying,
             _insecure, _metrics, _json, _level, _exitWithInput, _serverFromInput,
             _noData, _dataset, _listDataset, _requireApproval, _approveRoster, _keepModel, _withText, _repeatable, _dither, _beside,
-            _trainUnasked,
+            _trainUnasked, _allowContinue,
         };
         command.Options.Insert(0, new ConfigOption());
         _data.AddTo(command);
@@ -214,7 +219,10 @@ internal sealed class NodeCommand
             Count = count, Beside = beside, Proxy = parsed.GetValue(_proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(_insecure),
             Token = parsed.GetValue(_token)!, Allowed = OwnerSettings.KnownTasks(parsed.GetValue(_allow)!),
             KeepsBook = !parsed.GetValue(_noBook),
-            Floors = new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_allowPlain)),
+            Floors = new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_allowPlain))
+            {
+                AllowsContinue = parsed.GetValue(_allowContinue),
+            },
             MinRows = OwnData.InRange(parsed, _minRows, 1, int.MaxValue), Metrics = parsed.GetValue(_metrics), Events = events,
             Stays = parsed.GetValue(_stay), RequiresApproval = parsed.GetValue(_requireApproval), KeepsModels = parsed.GetValue(_keepModel),
             KeepsTrying = parsed.GetValue(_keepTrying), Clock = CommandContext.Current.Clock, Dither = parsed.GetValue(_dither),
