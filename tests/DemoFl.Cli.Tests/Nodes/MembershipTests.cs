@@ -11,7 +11,7 @@ namespace DemoFl.Cli.Tests.Nodes;
 public sealed class MembershipTests : FolderTests
 {
     private const string Job = "dataset=trial model=linear solver=sgd lr=0.5";
-    private const string Endless = $"{Job} rounds=100000";
+    private const string Endless = $"{Job} rounds=100000 on-party-lost=continue";
 
     private static readonly string ProgramVersion = typeof(NodeHost).Assembly.GetName().Version!.ToString(3);
     private static readonly IdentityKey Organiser = IdentityKey.Create();
@@ -359,7 +359,15 @@ public sealed class MembershipTests : FolderTests
     }
 
     private void Start(StandingFederation federation, string name, RosterTrust trust, DataOwner? owner = null) =>
-        _ = federation.Start(name, host => host with { Trust = trust, Messages = new Lines(_said), Owner = owner ?? host.Owner });
+        _ = federation.Start(name, host =>
+            host with
+            {
+                Trust = trust,
+                Messages = new Lines(_said),
+                Owner = owner ?? host.Owner,
+                Floors = host.Floors with { AllowsContinue = true },
+            }
+        );
 
     private sealed class Lines(ConcurrentQueue<string?> said) : StringWriter(System.Globalization.CultureInfo.InvariantCulture)
     {

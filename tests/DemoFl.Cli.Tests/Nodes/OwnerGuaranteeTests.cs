@@ -21,13 +21,13 @@ public sealed class OwnerGuaranteeTests : FolderTests
     }
 
     [Theory]
-    [InlineData("sites=all", "lead: true", "One lost leader can be replaced")]
+    [InlineData("k-min=2", "lead: true", "One lost leader can be replaced")]
+    [InlineData("sites=all", "lead: true", "the round needs every party")]
     [InlineData("sites=none", "lead: false", "no other node can take its slot")]
-    [InlineData("k-min=3", "lead: true", "the server alone could compare two sums")]
+    [InlineData("on-party-lost=continue", "lead: true", "the server alone could compare two sums")]
     [InlineData("k-min=4", "lead: true", "covers whole groups of at least 4 parties")]
-    [InlineData("on-party-lost=continue", "lead: true", "Set on-party-lost to groups")]
     [InlineData("on-party-lost=wait", "lead: true", "Every sum of this job has the same parties")]
-    [InlineData("k-min=4 sites=a,b,c,d,e", "lead: true", "drops out or joins")]
+    [InlineData("k-min=4 sites=a,b,c,d,e on-party-lost=continue", "lead: true", "drops out or joins")]
     public void OfJob_JobAndPolicy_DecideTheSentences(string key, string policy, string expected) =>
         Assert.Contains(expected, TextOf(key, policy, guarantee => guarantee.OfJob()), StringComparison.Ordinal);
 
