@@ -15,6 +15,7 @@ internal sealed class ColumnVersion
 
     private readonly ulong _salt;
     private readonly int[] _rows;
+    private StoredBuckets? _stored;
 
     /// <param name="salt">The same for all versions that are compared.</param>
     public ColumnVersion(ulong salt)
@@ -47,9 +48,13 @@ internal sealed class ColumnVersion
     /// <summary>A digest of the buckets, without zeros and empty cells.</summary>
     internal ulong ValueDigest => Values(isCounted: false).Aggregate(_salt, (digest, rows) => Mixing.Of(digest + (ulong)rows));
 
+    /// <summary>The buckets as a disclosure log stores them. Each entry rewrites the log, so they are encoded only once.</summary>
+    internal StoredBuckets Stored => _stored ??= Encode();
+
     /// <summary>Adds a row's value, or a hash of it.</summary>
     public void Add(int row, ulong value)
     {
+        _stored = null;
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]++;
         CountBlank(value);
@@ -74,6 +79,25 @@ internal sealed class ColumnVersion
 
     /// <summary>Whether a value is a zero or an empty cell.</summary>
     internal static bool IsBlank(ulong value) => value == 0 || value == Empty;
+
+    internal ulong HashOfBuckets()
+    {
+        ulong key = 0;
+        foreach (int rows in _rows)
+        {
+            key = Mixing.Of(key + (ulong)rows + 1);
+        }
+
+        return key;
+    }
+
+    private StoredBuckets Encode()
+    {
+        using var content = new MemoryStream(Buckets);
+        using var writer = new BinaryWriter(content);
+        Array.ForEach(_rows, writer.Write7BitEncodedInt);
+        return new StoredBuckets(content.ToArray(), HashOfBuckets());
+    }
 
     private void CountBlank(ulong value)
     {
@@ -107,4 +131,6 @@ internal sealed class ColumnVersion
 
         return Math.Max(more, fewer);
     }
+
+    internal sealed record StoredBuckets(byte[] Bytes, ulong Key);
 }

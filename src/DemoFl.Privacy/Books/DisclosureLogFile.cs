@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.Json;
+using DemoFl.Storage;
 
 namespace DemoFl.Privacy;
 
@@ -57,7 +58,8 @@ internal sealed record DisclosureLogFile(
     }
 
     /// <exception cref="InvalidDataException">The file is corrupt, truncated or not a disclosure log.</exception>
-    public static DisclosureLogFile Read(string path) => Parse(File.ReadAllBytes(path), path);
+    public static DisclosureLogFile Read(string path) =>
+        SharedLogs.FindParsed(path) as DisclosureLogFile ?? Parse(File.ReadAllBytes(path), path);
 
     /// <inheritdoc cref="Read"/>
     public static DisclosureLogFile Parse(byte[] file, string path)
@@ -96,9 +98,14 @@ internal sealed record DisclosureLogFile(
 
     public DisclosureLogFile With(ProjectUse use) => this with { Projects = [.. Projects.Where(other => other.Id != use.Id), use] };
 
-    public void Write(Stream stream)
+    public void Write(Stream stream) => stream.Write(ToBytes().Span);
+
+    public ReadOnlyMemory<byte> ToBytes()
     {
-        using var content = new MemoryStream();
+        // The sketches are nearly all of a long log, and a buffer that has room for them need not grow.
+        const int PerSketch = 100;
+        int room = Sketches.Sum(sketch => sketch.Stored.Bytes.Length + PerSketch) + (Marks.Length * 32) + 4096;
+        using var content = new MemoryStream(room);
         using var writer = new BinaryWriter(content);
         writer.Write(Head);
         writer.Write(Key);
@@ -112,9 +119,8 @@ internal sealed record DisclosureLogFile(
         writer.Write(JsonSerializer.Serialize(Projects, QuestionLogJson.Default.ProjectUseArray));
         WriteTrailer(writer);
         writer.Flush();
-        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
-        stream.Write(bytes);
-        stream.Write(SHA256.HashData(bytes));
+        content.Write(SHA256.HashData(content.GetBuffer().AsSpan(0, (int)content.Length)));
+        return content.GetBuffer().AsMemory(0, (int)content.Length);
     }
 
     private void WriteTrailer(BinaryWriter writer)
@@ -163,7 +169,7 @@ internal sealed record DisclosureLogFile(
 
     /// <summary>Each checksum is stored like the bins of a column that no table has.</summary>
     private IEnumerable<ExactBins> ChecksumsAsBins() =>
-        Sketches.Where(sketch => sketch.Checksum is not null).Select(sketch => new ExactBins(KeyOf(sketch), sketch.Checksum!.Value));
+        Sketches.Where(sketch => sketch.Checksum is not null).Select(sketch => new ExactBins(sketch.Stored.Key, sketch.Checksum!.Value));
 
     /// <summary>Sketches with the same buckets take their checksums in the order in which they were written.</summary>
     private DisclosureLogFile WithChecksumsFromBins()
@@ -171,7 +177,7 @@ internal sealed record DisclosureLogFile(
         List<ExactBins> bins = [.. Bins];
         foreach (var sketch in Sketches)
         {
-            ulong key = KeyOf(sketch);
+            ulong key = sketch.HashOfBuckets();
             int index = bins.FindIndex(pair => pair.Column == key);
             if (index >= 0)
             {
@@ -184,17 +190,6 @@ internal sealed record DisclosureLogFile(
         {
             Bins = [.. bins],
         };
-    }
-
-    private static ulong KeyOf(ColumnVersion sketch)
-    {
-        ulong key = 0;
-        foreach (int rows in sketch.Rows)
-        {
-            key = Mixing.Of(key + (ulong)rows + 1);
-        }
-
-        return key;
     }
 
     private static bool EndsWithHash(ReadOnlySpan<byte> file, int contentLength)
@@ -226,10 +221,7 @@ internal sealed record DisclosureLogFile(
             foreach (var (name, column) in answers.Columns)
             {
                 writer.Write(name);
-                foreach (int rows in column.Rows)
-                {
-                    writer.Write7BitEncodedInt(rows);
-                }
+                writer.Write(column.Stored.Bytes);
             }
         }
     }

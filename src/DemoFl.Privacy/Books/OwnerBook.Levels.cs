@@ -44,7 +44,7 @@ internal sealed partial class OwnerBook
     internal static string WeightsPathOf(string book) => $"{book}.weights";
 
     private string[] ReadWeights() =>
-        _transient is null ? Encoding.UTF8.GetString(SharedLogs.ReadLines(WeightsPathOf(_path))).Split('\n')[..^1] : [];
+        _transient is null ? Encoding.UTF8.GetString(SharedLogs.ReadLines(WeightsPathOf(_path)).Span).Split('\n')[..^1] : [];
 
     /// <summary>Adds a line unless it is there; false if others were added since the caller read this many.</summary>
     internal bool TryEnterWeights(string line, int known)

@@ -71,7 +71,7 @@ internal sealed partial class OwnerBook
 
     /// <summary>Whether there is no log yet.</summary>
     /// <exception cref="InvalidDataException">There was one, and it has lost entries while a node used it.</exception>
-    internal static bool IsNew(string path) => SharedLogs.Read(path, Continues) is [] && !File.Exists(path);
+    internal static bool IsNew(string path) => SharedLogs.Read(path, Continues).IsEmpty && !File.Exists(path);
 
     /// <summary>Returns the reason why earlier disclosures forbid these answers, or null. Records nothing.</summary>
     /// <inheritdoc cref="Open" path="/exception"/>
@@ -210,19 +210,18 @@ internal sealed partial class OwnerBook
         }
     }
 
-    private static DisclosureLogFile Read(string path) => DisclosureLogFile.Parse(SharedLogs.Read(path, Continues), path);
+    private static DisclosureLogFile Read(string path) =>
+        SharedLogs.Parse<DisclosureLogFile>(path, Continues, (content, _) => DisclosureLogFile.Parse(content.ToArray(), path));
 
     private static void Write(string path, DisclosureLogFile log)
     {
-        using var content = new MemoryStream();
-        log.Write(content);
-        byte[] bytes = content.ToArray();
-        DurableFile.Write(path, file => file.Write(bytes), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        SharedLogs.Remember(path, bytes);
+        var bytes = log.ToBytes();
+        DurableFile.Write(path, file => file.Write(bytes.Span), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        SharedLogs.Remember(path, bytes, log);
     }
 
     /// <summary>A stale copy may have diverged from the newest one, which its owner is asked to put back.</summary>
-    private static bool Continues(byte[] later, byte[] earlier)
+    private static bool Continues(ReadOnlySpan<byte> later, ReadOnlySpan<byte> earlier)
     {
         if (TryParse(earlier) is not { } before || before is { Marks: [], Inherited: [] })
         {
@@ -240,11 +239,11 @@ internal sealed partial class OwnerBook
         bool IsKept(LogAccount known) => now.Inherited.Any(kept => kept.Id == known.Id && kept.Entries >= known.Entries);
     }
 
-    private static DisclosureLogFile? TryParse(byte[] content)
+    private static DisclosureLogFile? TryParse(ReadOnlySpan<byte> content)
     {
         try
         {
-            return DisclosureLogFile.Parse(content, path: "");
+            return DisclosureLogFile.Parse(content.ToArray(), path: "");
         }
         catch (InvalidDataException)
         {

@@ -12,18 +12,23 @@ internal static class JsonLines
     /// <param name="type">The type of a line.</param>
     /// <param name="length">The bytes of all complete lines.</param>
     /// <exception cref="InvalidDataException">The file is damaged, or has lost entries while a node used it.</exception>
-    public static List<T> Read<T>(string path, JsonTypeInfo<T> type, out int length) =>
-        Parse(SharedLogs.ReadLines(path), path, type, out length);
-
-    private static List<T> Parse<T>(byte[] bytes, string path, JsonTypeInfo<T> type, out int length)
+    public static List<T> Read<T>(string path, JsonTypeInfo<T> type, out int length)
     {
-        List<T> entries = [];
-        length = 0;
+        var lines = SharedLogs.Parse<Lines<T>>(path, SharedLogs.HasLinesOf, (bytes, earlier) => Parse(bytes.Span, path, type, earlier));
+        length = lines.Length;
+        return [.. lines.Entries];
+    }
+
+    /// <summary>Parses only the lines after the earlier ones.</summary>
+    private static Lines<T> Parse<T>(ReadOnlySpan<byte> bytes, string path, JsonTypeInfo<T> type, Lines<T>? earlier)
+    {
+        List<T> entries = [.. earlier?.Entries ?? []];
+        int length = earlier?.Length ?? 0;
         try
         {
-            while (bytes.AsSpan(length).IndexOf((byte)'\n') is >= 0 and int line)
+            while (bytes[length..].IndexOf((byte)'\n') is >= 0 and int line)
             {
-                entries.Add(JsonSerializer.Deserialize(bytes.AsSpan(length, line), type) ?? throw new JsonException());
+                entries.Add(JsonSerializer.Deserialize(bytes.Slice(length, line), type) ?? throw new JsonException());
                 length += line + 1;
             }
         }
@@ -32,7 +37,7 @@ internal static class JsonLines
             throw Damaged(path, entries.Count + 1, e);
         }
 
-        return entries;
+        return new Lines<T>(entries, length);
     }
 
     /// <summary>Reads a file that <see cref="Replace"/> wrote; null if there is none.</summary>
@@ -45,7 +50,7 @@ internal static class JsonLines
             return null;
         }
 
-        if (Parse(File.ReadAllBytes(path), path, type, out _) is [var only])
+        if (Parse(File.ReadAllBytes(path), path, type, earlier: null).Entries is [var only])
         {
             return only;
         }
@@ -82,7 +87,7 @@ internal static class JsonLines
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         }
 
-        byte[] earlier = SharedLogs.ReadLines(path);
+        int earlier = SharedLogs.ReadLines(path).Length;
         if (OperatingSystem.IsWindows())
         {
             WindowsPrivateFile.CreateIfMissing(path);
@@ -93,9 +98,12 @@ internal static class JsonLines
         file.Position = length;
         file.Write([.. json, (byte)'\n']);
         file.Flush(flushToDisk: true);
-        SharedLogs.Remember(path, [.. earlier, .. json, (byte)'\n']);
+        SharedLogs.RememberLine(path, earlier, [.. json, (byte)'\n']);
     }
 
     private static InvalidDataException Damaged(string path, int line, Exception? cause) =>
         new($"{path} is damaged in line {line}. Stop the node, and restore the file from a backup.", cause);
+
+    /// <summary>The entries in the first <paramref name="Length"/> bytes of a file.</summary>
+    private sealed record Lines<T>(List<T> Entries, int Length);
 }

@@ -37,11 +37,11 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         bool isSameVersion = TableRows == other.TableRows && shared.TrueForAll(pair => pair.Own.Digest == pair.Other.Digest);
         if (isSameVersion)
         {
-            distance = Distance(Indices, other.Indices);
+            distance = Distance(Indices, other.Indices, limit);
         }
         else
         {
-            var valueDistances = shared.Select(pair => Distance(pair.Own.Values, pair.Other.Values));
+            var valueDistances = shared.Select(pair => Distance(pair.Own.Values, pair.Other.Values, limit));
             distance = valueDistances.Append(distance).Max();
         }
 
@@ -65,11 +65,12 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         return distance > 0 && distance < Math.Min(limit, Math.Max(Persons.Count, other.Persons.Count)) ? distance : null;
     }
 
-    private static int Distance(byte[] one, byte[] other)
+    /// <summary>The distance, or any number from the limit on.</summary>
+    private static int Distance(byte[] one, byte[] other, int limit = int.MaxValue)
     {
         int more = 0;
         int fewer = 0;
-        for (int i = 0; i < Math.Min(one.Length, other.Length); i++)
+        for (int i = 0; i < Math.Min(one.Length, other.Length) && more < limit; i++)
         {
             int change = unchecked((sbyte)(one[i] - other[i]));
             more += Math.Max(0, change);

@@ -55,7 +55,7 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
         var clock = Stopwatch.StartNew();
         var before = Environment.CpuUsage.TotalTime;
         var vectors = new WeightVectors(questions, rows, (_, _) => field => values[field]);
-        var test = new LinearTest(vectors, questions.Length - 1, persons: null, default);
+        var test = new LinearTest(vectors, questions.Length - 1, persons: null, recent: null, default);
         bool passes = !test.Combined().Any() && !test.CloseGroups(10).Any();
         allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
 

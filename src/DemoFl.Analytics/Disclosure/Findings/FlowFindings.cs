@@ -53,19 +53,26 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         return [.. members.Take(count)];
     }
 
-    private static double[][] GramOf(List<int>[] atoms, BitArray[] sets)
+    private static double[][] GramOf(BitArray[] sets)
     {
-        double[][] gram = Array.ConvertAll(sets, _ => new double[sets.Length]);
-        foreach (var atom in atoms)
+        int[][] words = Array.ConvertAll(sets, set => new int[(set.Length + 31) / 32]);
+        foreach (var (set, own) in sets.Zip(words))
         {
-            double[] memberships = MembershipsOf(atom[0], sets);
-            for (int i = 0; i < sets.Length; i++)
-            {
-                LikelihoodSums.AddTo(gram[i], atom.Count * memberships[i], memberships);
-            }
+            set.CopyTo(own, 0);
         }
 
-        return gram;
+        return Array.ConvertAll(words, one => Array.ConvertAll(words, other => Shared(one, other)));
+
+        static double Shared(int[] one, int[] other)
+        {
+            int count = 0;
+            for (int i = 0; i < one.Length; i++)
+            {
+                count += int.PopCount(one[i] & other[i]);
+            }
+
+            return count;
+        }
     }
 
     private static double[] MembershipsOf(int person, BitArray[] sets) => Array.ConvertAll(sets, set => set[person] ? 1.0 : 0);
@@ -79,7 +86,9 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         }
 
         // At level strict, only the count after the whole filter can be exact.
-        BitArray[] sets = [.. filters.SelectMany(filter => filter.HasFlow ? filter.Stages : filter.Stages[^1..])];
+        var counted = filters.DistinctBy(filter => (filter.Text, filter.HasFlow));
+        var stages = counted.SelectMany(filter => filter.HasFlow ? filter.Stages[1..] : filter.Stages[^1..]);
+        BitArray[] sets = [new BitArray(Persons, true), .. stages];
         return Exposed(sets, minRows).Select(person => FindingOf(person, distinct));
     }
 
@@ -118,7 +127,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     private IEnumerable<int> Exposed(BitArray[] sets, int minRows)
     {
         var atoms = AtomsOf(sets);
-        var projection = new Projection(GramOf(atoms, sets));
+        var projection = new Projection(GramOf(sets));
         double limit = 1 / (minRows - 0.5);
         var small = atoms.Where(atom => atom.Count < minRows);
         return small.Where(atom => projection.LeverageOf(MembershipsOf(atom[0], sets)) > limit).SelectMany(atom => atom);
@@ -127,20 +136,28 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     /// <summary>The groups of persons that no set divides.</summary>
     private List<int>[] AtomsOf(BitArray[] sets)
     {
-        List<int>[] atoms =
-            Persons == 0
-                ? []
-                :
-                [
-                    [.. Enumerable.Range(0, Persons)],
-                ];
+        int[] atomOf = new int[Persons];
+        int atoms = 1;
         foreach (var set in sets)
         {
             cancellation.ThrowIfCancellationRequested();
-            atoms = [.. atoms.SelectMany(atom => atom.GroupBy(set.Get, (_, persons) => persons.ToList()))];
+
+            // Each atom has two halves, which are numbered from 1 as they are met.
+            int[] halves = new int[2 * atoms];
+            atoms = 0;
+            for (int person = 0; person < atomOf.Length; person++)
+            {
+                ref int half = ref halves[(2 * atomOf[person]) + (set[person] ? 1 : 0)];
+                if (half == 0)
+                {
+                    half = ++atoms;
+                }
+
+                atomOf[person] = half - 1;
+            }
         }
 
-        return atoms;
+        return [.. Enumerable.Range(0, Persons).GroupBy(person => atomOf[person], (_, persons) => persons.ToList())];
     }
 
     private Filter FilterOf((string Name, Study Study) asked)

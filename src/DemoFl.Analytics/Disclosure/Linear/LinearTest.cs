@@ -27,7 +27,7 @@ internal sealed class LinearTest
     private readonly int _firstNew;
     private readonly double[][] _gram;
 
-    /// <summary>The rows that all vectors together isolate. Those of one column can isolate no other.</summary>
+    /// <summary>The rows that all vectors together may isolate. Those of one column can isolate no other.</summary>
     private readonly (int Row, double[][] Values)[] _candidates;
 
     private readonly Dictionary<string, Projection> _projections = [];
@@ -35,15 +35,18 @@ internal sealed class LinearTest
     /// <param name="vectors">The vectors of the earlier questions, then of the new ones; at most <see cref="MaxVectors"/>.</param>
     /// <param name="firstNew">The index of the first new question.</param>
     /// <param name="persons">The table's rows by person; null if each row is a different person.</param>
+    /// <param name="recent">The spans of the dataset's last test; null to compute everything.</param>
     /// <param name="cancellation">Ends the passes over the rows.</param>
-    public LinearTest(WeightVectors vectors, int firstNew, PersonRows? persons, CancellationToken cancellation)
+    public LinearTest(WeightVectors vectors, int firstNew, PersonRows? persons, RecentSpans? recent, CancellationToken cancellation)
     {
-        var matrix = vectors.ToMatrix(cancellation);
+        int[] all = [.. Enumerable.Range(0, vectors.Count)];
+        var span = recent?.Of(vectors, vectors.OfQuestionsBefore(firstNew), cancellation) ?? VectorSpan.Of(vectors, all, [], cancellation);
+        var suspects = span.Suspects(persons?.PersonOf);
         _vectors = vectors;
         _firstNew = firstNew;
-        _gram = matrix.Gram();
+        _gram = span.GramOf(vectors);
         _persons = persons;
-        _candidates = [.. matrix.IsolatedBy(new Projection(_gram), persons?.PersonOf)];
+        _candidates = suspects.Count == 0 ? [] : [.. vectors.ToMatrix(all, cancellation).RowsOf(suspects, persons?.PersonOf)];
     }
 
     /// <summary>The word for what its findings count.</summary>

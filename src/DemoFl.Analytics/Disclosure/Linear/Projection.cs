@@ -36,8 +36,22 @@ internal sealed class Projection
         }
     }
 
+    private Projection(Projection earlier) => _basis.AddRange(earlier._basis);
+
     /// <summary>The number of independent columns.</summary>
     public int Rank => _basis.Count;
+
+    /// <summary>The projection that also has the columns from an index on. It needs only the lower triangle of the products.</summary>
+    public Projection With(double[][] gram, int first)
+    {
+        var wider = new Projection(this);
+        for (int column = first; column < gram.Length; column++)
+        {
+            wider.Add(gram, column);
+        }
+
+        return wider;
+    }
 
     /// <summary>Adds a column, unless the person with these rows would then be isolated.</summary>
     public bool TryAdd(double[][] gram, int column, double[][] rows)
@@ -93,7 +107,7 @@ internal sealed class Projection
         return weights;
     }
 
-    private static double Squares(double[] values) => values.Sum(x => x * x);
+    private static double Squares(double[] values) => ColumnMath.Dot(values, values);
 
     private void Add(double[][] gram, int column)
     {
@@ -111,13 +125,7 @@ internal sealed class Projection
         for (int i = 0; i < x.Length; i++)
         {
             var (column, lower) = _basis[i];
-            double rest = row[column];
-            for (int j = 0; j < i; j++)
-            {
-                rest -= lower[j] * x[j];
-            }
-
-            x[i] = rest / lower[i];
+            x[i] = (row[column] - ColumnMath.Dot(x.AsSpan(0, i), lower)) / lower[i];
         }
 
         return x;

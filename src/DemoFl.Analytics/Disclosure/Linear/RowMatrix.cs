@@ -21,7 +21,10 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
     /// <summary>An estimate falls below this share of the leverage once in ten million rows.</summary>
     private const double WorstEstimate = 0.01;
 
-    private IEnumerable<(int First, double[][] Columns)> Blocks =>
+    public int Rows => rows;
+
+    /// <summary>Each block with its first row. The next one overwrites it.</summary>
+    public IEnumerable<(int First, double[][] Columns)> Blocks =>
         Enumerable
             .Range(0, (rows + Block - 1) / Block)
             .Select(index =>
@@ -66,6 +69,19 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
         }
     }
 
+    /// <summary>The same within one matrix, for only its columns from an index on. The products have a row for each of those.</summary>
+    public static void AddLowerProducts(double[][] products, double[][] columns, int first)
+    {
+        double[][] left = columns[first..];
+        for (int i = 0; i < left.Length; i += 2)
+        {
+            for (int j = 0; j <= first + i + 1 && j < columns.Length; j += 4)
+            {
+                AddTile(products, left, columns, i, j);
+            }
+        }
+    }
+
     /// <summary>
     /// The persons whom a projection isolates, each with their first row and the values of all their rows. The sum of a person's rows'
     /// leverages bounds their own. All add up to the rank, so few persons need an eigenvalue.
@@ -85,12 +101,16 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
         }
 
         var suspects = bounds.Where(bound => bound.Value >= Projection.MaxLeverage).Select(bound => bound.Key).ToHashSet();
-        var rowsOfSuspects = RowsWhere(row => suspects.Contains(personOf[row]));
-        var byPerson = rowsOfSuspects.GroupBy(found => personOf[found.Row]);
-        return from person in byPerson
-            let values = person.Select(own => own.Values).ToArray()
-            where projection.Isolates(values)
-            select (person.First().Row, values);
+        return RowsOf(suspects, personOf).Where(person => projection.Isolates(person.Values));
+    }
+
+    /// <summary>Each of these persons with their first row and the values of all their rows.</summary>
+    public IEnumerable<(int Row, double[][] Values)> RowsOf(HashSet<int> persons, int[]? personOf)
+    {
+        var byPerson = RowsWhere(row => persons.Contains(PersonOf(row))).GroupBy(found => PersonOf(found.Row));
+        return byPerson.Select(person => (person.First().Row, person.Select(own => own.Values).ToArray()));
+
+        int PersonOf(int row) => personOf?[row] ?? row;
     }
 
     /// <summary>Computes only the blocks that have such a row.</summary>

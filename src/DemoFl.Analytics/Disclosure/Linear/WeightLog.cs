@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -12,6 +14,15 @@ namespace DemoFl.Analytics.Disclosure;
 /// <param name="book">Its disclosure log.</param>
 internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
 {
+    /// <summary>The spans by a log's first entry. A node keeps the entries that it has parsed, and so their spans.</summary>
+    private static readonly ConditionalWeakTable<QuestionWeights, RecentSpans> Spans = [];
+
+    /// <summary>The last result of <see cref="ReadFurther"/>, with its schema.</summary>
+    private (string Schema, OwnerTable Table)? _read;
+
+    /// <summary>Whether a test may read the columns of all earlier questions, so that it always extends the last test's span.</summary>
+    public bool ReadsAllColumns { get; init; }
+
     /// <summary>The entries, oldest first.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public static QuestionWeights[] Read(OwnerTableSource source) =>
@@ -41,10 +52,17 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
     )
     {
         var columns = asked.SelectMany(question => question.Columns.Values).ToHashSet();
-        QuestionWeights[] all = [.. earlier.Where(question => columns.Overlaps(question.Columns.Values)), .. asked];
-        var vectors = VectorsOf(all, table, cancellation, change);
-        int firstNew = all.Length - asked.Length;
-        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);
+        var byRelation = earlier.ToLookup(question => columns.Overlaps(question.Columns.Values));
+        QuestionWeights[] all = [.. byRelation[true], .. asked];
+        var recent = change is null && earlier is [var first, ..] ? Spans.GetOrCreateValue(first) : null;
+        var vectors = recent is not null && ReadsAllColumns ? WithUnrelated(all, [.. byRelation[false]], table, cancellation) : null;
+        vectors ??= VectorsOf(all, table, cancellation, change);
+        if (vectors.Count > LinearTest.MaxVectors)
+        {
+            return (null, all);
+        }
+
+        return (new LinearTest(vectors, all.Length - asked.Length, table.ByPerson, recent, cancellation), all);
     }
 
     /// <summary>The vectors of questions, of which the last has the snapshot's schema. See <see cref="Test"/> for the parameters.</summary>
@@ -52,13 +70,16 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
         QuestionWeights[] questions,
         OwnerTable table,
         CancellationToken cancellation,
-        Func<string, double[], double[]>? change = null
+        Func<string, double[], double[]>? change = null,
+        QuestionWeights[]? unrelated = null
     )
     {
-        return new WeightVectors(questions, table.Rows, (schema, fields) =>
+        return new WeightVectors(questions, table.Rows, ColumnsOf, unrelated);
+
+        Func<int, double[]?> ColumnsOf(TableSchema schema, ImmutableArray<int> fields)
         {
             bool isOwn = schema.ToJson() == questions[^1].Schema;
-            var others = ReadFurther(schema, [.. fields.Where(field => !isOwn || !table.Has(field))], cancellation);
+            var others = isOwn && fields.All(table.Has) ? null : ReadFurther(schema, [.. fields], cancellation);
             if (others is not null && others.Rows != table.Rows)
             {
                 throw new NoAnswerException("its dataset has changed during the question; ask again");
@@ -74,7 +95,7 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
             }
 
             return field => values.GetValueOrDefault(field);
-        });
+        }
     }
 
     /// <summary>
@@ -87,13 +108,40 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
             return null;
         }
 
+        string json = schema.ToJson();
+        if (_read is { } known && known.Schema == json && Array.TrueForAll(fields, known.Table.Has))
+        {
+            return known.Table;
+        }
+
         try
         {
             using var rows = source.Open(schema, fields);
             rows.TrackPersons(source.Person);
-            return OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
+            var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
+            _read = (json, table);
+            return table;
         }
         catch (Exception e) when (e is InvalidDataException or MisfitException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Null if the unrelated questions would impair the test, because they are too many or their columns cannot be read.</summary>
+    private WeightVectors? WithUnrelated(
+        QuestionWeights[] questions,
+        QuestionWeights[] unrelated,
+        OwnerTable table,
+        CancellationToken cancellation
+    )
+    {
+        try
+        {
+            var vectors = unrelated is [] ? null : VectorsOf(questions, table, cancellation, unrelated: unrelated);
+            return vectors is { IsComplete: true, Count: <= LinearTest.MaxVectors } ? vectors : null;
+        }
+        catch (Exception e) when (DisclosurePreview.IsFailure(e))
         {
             return null;
         }

@@ -2,7 +2,9 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Numerics;
 using System.Text;
+using DemoFl.Consent;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
@@ -10,12 +12,24 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>A weight vector's use by a question.</summary>
-/// <param name="Question">The question's index.</param>
+/// <param name="Question">The question's index; -1 for an unrelated one.</param>
 /// <param name="Set">Numbers the sets of all questions; null for group means, which the test within a question does not see.</param>
 /// <param name="Vector">The vector's index.</param>
 /// <param name="Column">The file's column that it is applied to.</param>
 /// <param name="IsSample">See <see cref="WeightSet.IsSample"/>.</param>
-internal readonly record struct WeightUse(int Question, int? Set, int Vector, string Column, bool IsSample);
+internal readonly record struct WeightUse(int Question, int? Set, int Vector, string Column, bool IsSample)
+{
+    /// <summary>The vector's definition. Two vectors that are equal here can differ at another site.</summary>
+    public required VectorDefinition Definition { get; init; }
+}
+
+/// <summary>A vector as all sites describe it.</summary>
+/// <param name="Rows">The schema and the conditions that select its rows.</param>
+/// <param name="Factors">Its variables and their categories; empty for the indicator of all those rows.</param>
+internal sealed record VectorDefinition(string Rows, string[] Factors)
+{
+    public string Text => field ??= $"{Rows}\n{string.Join('\n', Factors.Order(StringComparer.Ordinal))}";
+}
 
 /// <summary>
 /// The weight vectors of several questions over a site's rows, recomputed from their definitions. Equal ones are kept once.
@@ -28,39 +42,52 @@ internal sealed class WeightVectors
     private readonly OrderedDictionary<string, (int Mask, Factor[] Factors)> _vectors = [];
     private readonly Dictionary<string, BitArray> _conditions = [];
     private readonly Dictionary<int, BitArray> _indicators = [];
+    private readonly Dictionary<int, ulong> _digests = [];
+    private readonly Dictionary<int, ulong> _variableDigests = [];
+
+    /// <summary>The first question of each vector.</summary>
+    private readonly List<int> _firstQuestions = [];
 
     /// <param name="questions">The questions.</param>
     /// <param name="rows">The site's number of rows.</param>
     /// <param name="read">The values by field, given a schema and the fields needed; null for a field that cannot be read.</param>
+    /// <param name="unrelated">Earlier questions about other columns, which only keep a known <see cref="VectorSpan"/> usable.</param>
     public WeightVectors(
         IReadOnlyList<QuestionWeights> questions,
         int rows,
-        Func<TableSchema, ImmutableArray<int>, Func<int, double[]?>> read
+        Func<TableSchema, ImmutableArray<int>, Func<int, double[]?>> read,
+        QuestionWeights[]? unrelated = null
     )
     {
         _rows = rows;
         int sets = 0;
-        foreach (var (id, ofSchema) in questions.Index().GroupBy(question => question.Item.Schema).Index())
+        var indexed = questions.Index().Concat((unrelated ?? []).Select(question => (Index: -1, Item: question)));
+        foreach (var ofSchema in indexed.GroupBy(question => question.Item.Schema))
         {
+            string id = Ask.IdOf(ofSchema.Key);
             var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(ofSchema.Key));
             var columnOf = read(schema, [.. ofSchema.SelectMany(question => question.Item.Columns.Keys).Distinct().Order()]);
-            foreach (
-                var (index, question) in ofSchema.Where(question => question.Item.Columns.Keys.All(field => columnOf(field) is not null))
-            )
+            var sources = ofSchema.Select(question => question.Item.Derive ?? "").Distinct().ToDictionary(text => text, SourceOf);
+            foreach (var (index, question) in ofSchema)
             {
-                var source = new Source(id, new ExpressionScope(schema), columnOf!);
-                if (question.Derive is { } definitions)
+                if (question.Columns.Keys.Any(field => columnOf(field) is null))
                 {
-                    source.Scope.Define(definitions);
+                    IsComplete = false;
+                    continue;
                 }
 
                 foreach (var set in question.Sets)
                 {
-                    AddUses(source, question, index, set, setIndex: sets++);
+                    AddUses(sources[question.Derive ?? ""], question, index, set, setIndex: sets++);
                 }
             }
+
+            Source SourceOf(string definitions) => new(id, schema, definitions, columnOf!);
         }
     }
+
+    /// <summary>Whether the columns of every question could be read.</summary>
+    public bool IsComplete { get; } = true;
 
     public List<WeightUse> Uses { get; } = [];
 
@@ -93,13 +120,34 @@ internal sealed class WeightVectors
         return Enumerable.Range(0, _rows).Where(shared.Get);
     }
 
-    /// <summary>The vectors as columns.</summary>
-    public RowMatrix ToMatrix(CancellationToken cancellation)
+    /// <summary>The vectors of the questions before an index.</summary>
+    public IEnumerable<int> OfQuestionsBefore(int question) => Enumerable.Range(0, Count).Where(i => _firstQuestions[i] < question);
+
+    /// <summary>A digest of a vector's values.</summary>
+    public ulong DigestOf(int vector)
+    {
+        if (!_digests.TryGetValue(vector, out ulong digest))
+        {
+            var (mask, factors) = _vectors.GetAt(vector).Value;
+            digest = BitConverter.ToUInt64(_masks.GetAt(mask).Key.ToArray()) + (ulong)_rows;
+            foreach (var factor in factors)
+            {
+                digest += Digest(DigestOfVariable(factor.Variable), [factor.Centre, .. factor.Holds ?? []]);
+            }
+
+            _digests[vector] = digest;
+        }
+
+        return digest;
+    }
+
+    /// <summary>Some of the vectors as columns.</summary>
+    public RowMatrix ToMatrix(int[] vectors, CancellationToken cancellation)
     {
         double[][] masks = Buffers(_masks.Count);
         double[][] values = Buffers(_variables.Count);
-        double[][] block = Buffers(Count);
-        return new RowMatrix(_rows, Count, BlockAt, cancellation);
+        double[][] block = Buffers(vectors.Length);
+        return new RowMatrix(_rows, vectors.Length, BlockAt, cancellation);
 
         static double[][] Buffers(int count)
         {
@@ -126,8 +174,9 @@ internal sealed class WeightVectors
                 }
             }
 
-            foreach (var ((mask, factors), column) in _vectors.Values.Zip(block))
+            foreach (var (vector, column) in vectors.Zip(block))
             {
+                var (mask, factors) = _vectors.GetAt(vector).Value;
                 masks[mask].CopyTo(column, 0);
                 foreach (var factor in factors)
                 {
@@ -139,47 +188,95 @@ internal sealed class WeightVectors
         }
     }
 
+    private static ulong Digest(ulong seed, IEnumerable<double> values) =>
+        values.Aggregate(seed, (digest, value) => Mixing.Of(digest ^ OwnerTable.HashOf(value, levels: null)));
+
+    private ulong DigestOfVariable(int variable)
+    {
+        if (!_variableDigests.TryGetValue(variable, out ulong digest))
+        {
+            digest = Digest((ulong)_rows, Enumerable.Range(0, _rows).Select(_variables.GetAt(variable).Value));
+            _variableDigests[variable] = digest;
+        }
+
+        return digest;
+    }
+
     private void AddUses(Source source, QuestionWeights question, int questionIndex, WeightSet set, int setIndex)
     {
-        foreach (var (vector, fields, isMean) in Add(source, question.Where, set))
+        foreach (var (vector, definition, fields, isMean) in Add(source, question.Where, set))
         {
-            foreach (int field in set.Values.Except(fields))
+            if (vector == _firstQuestions.Count)
             {
-                Uses.Add(new WeightUse(questionIndex, isMean ? null : setIndex, vector, question.Columns[field], set.IsSample));
+                _firstQuestions.Add(questionIndex);
+            }
+
+            _firstQuestions[vector] = Math.Min(_firstQuestions[vector], questionIndex);
+            foreach (int field in set.Values)
+            {
+                if (!fields.Contains(field))
+                {
+                    string column = question.Columns[field];
+                    Uses.Add(new(questionIndex, isMean ? null : setIndex, vector, column, set.IsSample) { Definition = definition });
+                }
             }
         }
     }
 
-    private IEnumerable<(int Index, IEnumerable<int> Fields, bool IsMean)> Add(Source source, string? where, WeightSet set)
+    private IEnumerable<(int Index, VectorDefinition Definition, int[] Fields, bool IsMean)> Add(Source source, string? where, WeightSet set)
     {
-        int mask = MaskOf(source, where, set);
+        string[] conditions = [source.Id, source.Derive, where ?? "", .. set.Complete.Order(StringComparer.Ordinal), "", .. set.NonZero ?? []];
+        string rows = $"{string.Join('\0', conditions)}\0{string.Join(',', set.Dropped)}";
+        if (!source.Masks.TryGetValue(rows, out int mask))
+        {
+            mask = MaskOf(source, where, set);
+            source.Masks[rows] = mask;
+        }
+
         var keys = set.Groups?.Keys.Select(text => OwnerTable.ReaderOf(source.Scope.BindGroup(text), source.ColumnOf));
         var means = set.Groups is { } groups ? new GroupMeans(keys!, _masks.GetAt(mask).Value, groups.BySize) : null;
         foreach (var term in set.Terms.Prepend([]))
         {
-            var bound = Array.ConvertAll(term, variable => source.Scope.Bind(variable.Expression));
+            var bound = Array.ConvertAll(term, variable => VariableOf(source, variable, isAlone: term.Length == 1));
             IEnumerable<Factor[]> products =
             [
                 [],
             ];
-            foreach (var (variable, expression) in term.Zip(bound))
+            foreach (var variable in bound)
             {
-                Factor[] factors = [.. FactorsOf(source, variable, expression, isAlone: term.Length == 1)];
-                products = products.SelectMany(_ => factors, (before, next) => (Factor[])[.. before, next]);
+                products = products.SelectMany(_ => variable.Factors, (before, next) => (Factor[])[.. before, next]);
             }
 
+            int[] fields = [.. bound.SelectMany(variable => variable.Fields)];
             foreach (var factors in products.Take(LinearTest.MaxVectors + 1))
             {
                 int index = IndexOf(mask, factors);
-                var fields = bound.SelectMany(expression => expression.Fields);
-                yield return (index, fields, false);
+                var definition = new VectorDefinition(rows, Array.ConvertAll(factors, factor => factor.Definition));
+                yield return (index, definition, fields, false);
                 foreach (var (size, meanAt) in means?.Of(row => ProductAt(factors, row)) ?? [])
                 {
                     _variables.TryAdd($"{source.Id} {index} {size} {string.Join(',', set.Groups!.Keys)}", meanAt, out int variable);
-                    yield return (IndexOf(mask, [new Factor(variable, null, 0)]), fields, true);
+                    yield return (IndexOf(mask, [new Factor(variable, null, 0)]), definition, fields, true);
                 }
             }
         }
+    }
+
+    /// <summary>Most questions repeat the variables of earlier ones, so each is bound once.</summary>
+    private Variable VariableOf(Source source, WeightVariable variable, bool isAlone)
+    {
+        var key = (variable.Expression, variable.Codes is { } codes ? string.Join(',', codes) : null, variable.Part, isAlone);
+        if (!source.Variables.TryGetValue(key, out var known))
+        {
+            var expression = source.Scope.Bind(variable.Expression);
+            var factors = FactorsOf(source, variable, expression, isAlone).Select(Defined);
+            known = new Variable([.. expression.Fields], [.. factors]);
+            source.Variables[key] = known;
+        }
+
+        return known;
+
+        Factor Defined(Factor factor) => factor with { Definition = $"{variable.Expression} {variable.Part} {factor.Categories}" };
     }
 
     private BitArray RowsOf(int indicator)
@@ -270,12 +367,37 @@ internal sealed class WeightVectors
         return index;
     }
 
-    private sealed record Source(int Id, ExpressionScope Scope, Func<int, double[]> ColumnOf);
+    /// <summary>A schema with derived columns, and the masks and variables that have been bound in it.</summary>
+    private sealed record Source(string Id, TableSchema Schema, string Derive, Func<int, double[]> ColumnOf)
+    {
+        public ExpressionScope Scope => field ??= NewScope();
+
+        public Dictionary<string, int> Masks { get; } = [];
+
+        public Dictionary<(string Text, string? Codes, DatePart? Part, bool IsAlone), Variable> Variables { get; } = [];
+
+        private ExpressionScope NewScope()
+        {
+            var scope = new ExpressionScope(Schema);
+            if (Derive is not "")
+            {
+                scope.Define(Derive);
+            }
+
+            return scope;
+        }
+    }
+
+    private sealed record Variable(int[] Fields, Factor[] Factors);
 
     /// <summary>A variable less its centre, or else the indicator of the categories for which <paramref name="Holds"/> is 1.</summary>
     private sealed record Factor(int Variable, double[]? Holds, double Centre)
     {
-        public string Key => $"{Variable}:{Centre}:{string.Concat(Holds ?? [])}";
+        public string Categories => string.Concat(Holds ?? []);
+
+        public string Key => field ??= $"{Variable}:{Centre}:{Categories}";
+
+        public string Definition { get; init; } = "";
 
         public double Of(double value) => Holds is null ? value - Centre : Holds[(int)value];
 
