@@ -70,6 +70,9 @@ internal enum LogExemption
     /// <summary>It has only noisy values, which its level does not count.</summary>
     Noised,
 
+    /// <summary>It only helps to rate a question that its project has counted and listed. The server keeps verdicts alone.</summary>
+    Rating,
+
     /// <summary>The dataset has no log, as when one user owns all parties' data.</summary>
     NoLog,
 }

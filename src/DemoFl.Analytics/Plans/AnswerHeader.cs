@@ -19,6 +19,9 @@ internal static class AnswerHeader
 
     public static int LengthOf(StudyPlan plan) => Math.Max(1, plan.Sites.Length);
 
+    /// <summary>The words of a roll call, in which a project's sites also name the differences to be counted.</summary>
+    public static int RollCallOf(StudyPlan plan) => LengthOf(plan) + (plan.Project is null ? 0 : PooledDifferences.Words);
+
     public static long WordOf(SiteFault fault) => 1L << (CounterBits * (int)fault);
 
     /// <summary>The faults in a summed header, as a clause; null if there are none.</summary>

@@ -31,15 +31,20 @@ internal sealed class PlanEvaluation
         _questions = [.. offer.Own.Where(IsReadable)];
         Unreadable = offer.Own.Count() - _questions.Length;
         DisclosureFinding[] ofSites = [];
+        DisclosureFinding[] alone = [];
+        bool hasAnswered = false;
         try
         {
             ofSites = ChangedSites(offer, source);
-            var answered = skipsAnswered ? WeightLog.Read(source) : [];
-            _questions = Array.FindAll(_questions, question => !Array.Exists(answered, entry => entry.IsOf(_plan.QuestionOf(question))));
+            var answered = WeightLog.Read(source).Where(entry => entry.Schema == _plan.Schema).Select(entry => entry.Name).ToHashSet();
+            var open = Array.FindAll(_questions, question => !answered.Contains($"{_plan.QuestionOf(question)}"));
+            hasAnswered = open.Length < _questions.Length;
+            _questions = skipsAnswered ? open : _questions;
             _preview = _questions is []
                 ? null
                 : new DisclosurePreview(source, _questions.Select(q => (q.Name, _plan.QuestionOf(q))), cancellation);
-            Findings = _preview?.Findings(includesKnown: !skipsAnswered) ?? [];
+            Findings = _preview?.Findings() ?? [];
+            alone = skipsAnswered ? [] : _preview?.FindingsAlone() ?? [];
         }
         catch (Exception e) when (DisclosurePreview.IsFailure(e))
         {
@@ -47,6 +52,8 @@ internal sealed class PlanEvaluation
         }
 
         Findings = [.. Findings, .. ofSites, .. PlanWords.SiteDifferences(offer), .. PlanWords.OwnEstimates(offer), .. OwnGroups()];
+        Unanswered = hasAnswered ? null : Findings;
+        Findings = [.. Findings, .. alone];
 
         bool IsReadable(PlannedQuestion question) =>
             version.Problems is []
@@ -54,6 +61,9 @@ internal sealed class PlanEvaluation
     }
 
     public DisclosureFinding[] Findings { get; }
+
+    /// <summary>The findings that an evaluation which skips answered questions would have; null if there is such a question.</summary>
+    public DisclosureFinding[]? Unanswered { get; }
 
     /// <summary>The number of questions that the table does not fit.</summary>
     public int Unreadable { get; }

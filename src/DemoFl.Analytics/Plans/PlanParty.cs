@@ -37,6 +37,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     /// <summary>The logged answers outside the plan when it was last found to reveal no more than its owner was told.</summary>
     private int? _otherAnswers;
 
+    /// <summary>The pairs of groups whose small difference waits for the sites' total; null if that has yet to be found out.</summary>
+    private ulong[]? _openPairs = offer?.Plan.Project is null ? [] : null;
+
+    /// <summary>The pairs whose total hides their difference, as the last round has them.</summary>
+    private ulong[] _hiddenPairs = [];
+
     /// <summary>The offer for the sites that have settled, and their names by their ids; null until a round shows them.</summary>
     private (PlanOffer Offer, Dictionary<string, string> Names)? _settled;
 
@@ -63,6 +69,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             return await HeavyWork.OnThreadOfItsOwn(() => RollCall(order, self, cancellation));
         }
 
+        if (state.Differences is { Open: [_, ..] pairs })
+        {
+            return await HeavyWork.OnThreadOfItsOwn(() => CountDifferences(order, pairs, cancellation));
+        }
+
+        _hiddenPairs = state.Differences?.Hidden ?? [];
         if (state.Current is not { } planned)
         {
             return await HeavyWork.OnThreadOfItsOwn(() => AnswerBySite((SubjectOrder)order, self, state, cancellation));
@@ -168,10 +180,33 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
         long[] words = new long[order.Length];
         words[Array.IndexOf(Offer.Plan.Sites, Offer.Site)] = order.Participants.IndexOf(self) + 1;
-        return new ExactAnswer(words) { Exemption = LogExemption.NoData };
+        if (_openPairs is not [_, ..] pairs || order.Length != AnswerHeader.RollCallOf(Offer.Plan))
+        {
+            return new ExactAnswer(words) { Exemption = LogExemption.NoData };
+        }
+
+        PooledDifferences.Name(pairs).CopyTo(words, AnswerHeader.LengthOf(Offer.Plan));
+        return new ExactAnswer(words) { Exemption = LogExemption.Rating };
     }
 
-    /// <summary>Leaves a request if the plan reveals more than its owner was told, because of other answers since.</summary>
+    private ExactAnswer CountDifferences(RoundOrder order, ulong[] pairs, CancellationToken cancellation)
+    {
+        int header = AnswerHeader.LengthOf(Offer.Plan);
+        if (Offer.Plan.Project is null || order.Length != header + pairs.Length)
+        {
+            throw new NoAnswerException("the round does not belong to the plan that the job announced");
+        }
+
+        if (source().Consent.ApprovedOf(Offer.Request) is null)
+        {
+            throw new NoAnswerException("its owner has not approved the plan");
+        }
+
+        long[] counts = new ProjectFindings(Offer, source()).CountDifferences(pairs, cancellation);
+        return new ExactAnswer([.. new long[header], .. counts]) { Exemption = LogExemption.Rating };
+    }
+
+    /// <summary>Leaves a request if the plan reveals more than its owner was told, because of other answers or a total.</summary>
     private string? ObjectionAfterOtherAnswers(bool isStart, CancellationToken cancellation)
     {
         if (!Offer.NeedsApproval)
@@ -180,18 +215,20 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
 
         var dataset = WithSettledNames(source());
-        var own = Offer.Own.Select(Offer.Plan.QuestionOf);
-        int questions = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
+        string[] own = [.. Offer.Own.Select(planned => $"{Offer.Plan.QuestionOf(planned)}")];
+        int questions = WeightLog.Read(dataset).Count(entry => !own.Contains(entry.Name) || entry.Schema != Offer.Plan.Schema);
         int code = QuestionLog.Read(dataset.Book).Count(CodeEntries.Include);
         int others = questions + code + new EarlierSets(dataset, Offer).Count;
-        bool hasNews = isStart || others != (_otherAnswers ?? others);
-        var request = hasNews ? new PlanReview(Offer, dataset, cancellation).RevealsMore() : null;
+        bool hasNews = isStart || _openPairs is not [] || others != (_otherAnswers ?? others);
+        var review = new PlanReview(Offer, dataset, cancellation) { HiddenPairs = isStart ? null : _hiddenPairs };
+        var request = hasNews ? review.RevealsMore() : null;
         if (request is not null && dataset.Consent.AskAgain(request, lacksSites: Offer.Missing is not []) is { } refusal)
         {
             return refusal;
         }
 
         _otherAnswers = others;
+        _openPairs = review.OpenPairs;
         return null;
     }
 

@@ -15,6 +15,13 @@ namespace DemoFl.Analytics.Plans;
 internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
 {
     private readonly StudyPlan _plan = offer.Plan;
+    private readonly ProjectFindings _project = new(offer, source);
+
+    /// <summary>The pairs of groups whose total hides their difference; null before the sites have counted.</summary>
+    public ulong[]? HiddenPairs { get; init; }
+
+    /// <summary>The pairs that <see cref="RevealsMore"/> has left for that count.</summary>
+    public ulong[] OpenPairs { get; private set; } = [];
 
     private bool HasFlows => offer.Own.Any(question => _plan.QuestionOf(question).Where is not null);
 
@@ -33,7 +40,15 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         var earlier = SketchOfApproval(known) is "" ? FindAmended() : known;
         var evaluation = Evaluate(offer, version);
         var (readings, doubtful) = Readings(_plan, version);
-        var findings = WithReadings(evaluation.Findings, doubtful);
+        var findings = _project.Unaccepted(WithReadings(evaluation.Findings, doubtful));
+        var unanswered = _project.Unaccepted(Unanswered(evaluation, version));
+        if (_project.AreDeferred(findings))
+        {
+            findings = [];
+            unanswered = [];
+        }
+
+        string[] covers = _project.CoversOf(findings);
         string[] failures = evaluation.LikelyFailures();
         string[] lines =
         [
@@ -76,6 +91,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             FindingWords.Others(findings),
             failing == 0 ? "" : $"{PlanWords.Count(failing, "question")} will probably fail.",
             earlier is null ? "" : "You approved an earlier version.",
+            covers is [] ? "" : ProjectFindings.Reach,
             UsesKeptColumns(version) ? "It uses columns that the project's code has computed, which can hold any value." : "",
         ];
         var summary = new RequestSummary(FindingWords.Worst(findings) ?? FindingWords.None, evaluation.Persons, evaluation.Columns)
@@ -83,7 +99,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Answers = Recipients(),
             Also = string.Join(' ', also.Where(sentence => sentence is not "")),
         };
-        string[] disclosures = DisclosureFinding.KeysOf(Evaluate(offer, version, skipsAnswered: true).Findings);
+        string[] disclosures = [.. DisclosureFinding.KeysOf(unanswered), .. covers];
         return offer.Request with
         {
             Version = version.Digest,
@@ -115,8 +131,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private Ask? WithNewDisclosures(Decision decision, TableVersion version, bool ofOwnEstimates = false)
     {
         var known = decision.Ask;
-        var evaluation = Evaluate(offer, version, skipsAnswered: true);
-        var relevant = Array.FindAll(evaluation.Findings, found => (found.Kind == FindingKind.OwnEstimate) == ofOwnEstimates);
+        bool judgesTotals = !ofOwnEstimates && _project.AwaitsTotals;
+        var evaluation = Evaluate(offer, version, skipsAnswered: !judgesTotals);
+        var findings = judgesTotals ? AfterTotals(evaluation, version, known) : evaluation.Findings;
+        var relevant = Array.FindAll(findings, found => (found.Kind == FindingKind.OwnEstimate) == ofOwnEstimates);
         if (!DisclosureKeys.MentionsFlows(known))
         {
             // Under such an approval, the site withholds its flows.
@@ -129,7 +147,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             relevant = Array.FindAll(relevant, found => found.Kind != FindingKind.ChangedSites);
         }
 
-        var added = Array.FindAll(relevant, found => found.Key is { } key && known.Disclosures?.Contains(key) != true);
+        var added = Untold(relevant, known);
         if (FindingWords.Worst(added) is not { } worst)
         {
             return null;
@@ -138,6 +156,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         var summary = known.Summary ?? new RequestSummary(FindingWords.Worst(evaluation.Findings)!, evaluation.Persons, evaluation.Columns);
         bool isWorse = worst.Risk == Risk.High || summary.Worst.Risk is Risk.Low or Risk.Medium;
         var lines = FindingWords.Sections(added, "New finding").Concat(StoredPlanDetails.WithoutHarmless(known));
+        string[] covers = _project.CoversOf(added);
         return known with
         {
             Purpose = _plan.Purpose,
@@ -145,13 +164,37 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             {
                 Worst = isWorse ? worst : summary.Worst,
                 Answers = _plan.MaySettle ? Recipients() : summary.Answers,
-                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(known.Noun),
+                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(known.Noun, added, covers),
             },
             Details = [.. lines.Select(TextTable.Printable)],
-            Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added)],
+            Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added), .. covers],
             PassesAt = decision.State == RequestState.Approved ? FindingWords.RiskUnasked(added) : null,
             Concerns = _plan.Project is null ? null : FindingWords.Concerns(added),
         };
+    }
+
+    private DisclosureFinding[] Untold(IEnumerable<DisclosureFinding> findings, Ask known) =>
+        _project.Unaccepted(findings.Where(found => found.Key is { } key && known.Disclosures?.Contains(key) != true));
+
+    /// <summary>The findings of the questions that have not been answered.</summary>
+    private DisclosureFinding[] Unanswered(PlanEvaluation whole, TableVersion version) =>
+        whole.Unanswered ?? Evaluate(offer, version, skipsAnswered: true).Findings;
+
+    /// <summary>
+    /// The same, with only those small differences that the total does not hide. A repeated question's count too, because the table may
+    /// have changed, and its request has deferred them.
+    /// </summary>
+    private DisclosureFinding[] AfterTotals(PlanEvaluation whole, TableVersion version, Ask known)
+    {
+        var others = Unanswered(whole, version).Where(found => found.Pairs is []);
+        var differences = Untold(whole.Findings.Where(found => found.Pairs is not []), known);
+        if (HiddenPairs?.ToHashSet() is not { } hidden)
+        {
+            OpenPairs = [.. differences.SelectMany(found => found.Pairs)];
+            return [.. others];
+        }
+
+        return [.. others, .. differences.Where(found => !hidden.IsSupersetOf(found.Pairs))];
     }
 
     private bool UsesKeptColumns(TableVersion version)
@@ -172,10 +215,20 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             + $"for {PlanWords.Count(offer.Own.Count(), "question")}.";
     }
 
-    private string CauseOfNewFindings(string noun) =>
-        offer.Missing is [_, ..] missing
-            ? $"Without {RequestWords.List(missing, words: 4)}, this {noun} reveals more than before."
-            : $"After other answers, this {noun} reveals more than before.";
+    private string CauseOfNewFindings(string noun, DisclosureFinding[] added, string[] covers)
+    {
+        string cause = $"After other answers, this {noun} reveals more than before.";
+        if (HiddenPairs is not null && Array.TrueForAll(added, found => found.Pairs is not []))
+        {
+            cause = $"All sites together have fewer than {_plan.MinRows} such persons.";
+        }
+        else if (offer.Missing is [_, ..] missing)
+        {
+            cause = $"Without {RequestWords.List(missing, words: 4)}, this {noun} reveals more than before.";
+        }
+
+        return covers is [] ? cause : $"{cause} {ProjectFindings.Reach}";
+    }
 
     /// <summary>A doubtful reading can make a value missing or rare, so neither then counts as chance.</summary>
     private static DisclosureFinding[] WithReadings(DisclosureFinding[] findings, string[] doubtful) =>

@@ -33,8 +33,13 @@ internal sealed class PlanRun : IRoundSubject
             return now.BySite?.Next(Name, state, parties, PlanSheets.Of(now).Sheets, end) ?? end;
         }
 
-        int words = now.Parties is [] ? 0 : StudyReplay.Run(now.StateOf(planned, now.Sums)).Next!.Words;
-        return new NextStep.Ask(QueryLevels.Question(Name, state, AnswerHeader.LengthOf(now.Plan) + words, parties));
+        int words = now switch
+        {
+            { Parties: [] } => AnswerHeader.RollCallOf(now.Plan),
+            { Differences.Open: [_, ..] pairs } => AnswerHeader.LengthOf(now.Plan) + pairs.Length,
+            _ => AnswerHeader.LengthOf(now.Plan) + StudyReplay.Run(now.StateOf(planned, now.Sums)).Next!.Words,
+        };
+        return new NextStep.Ask(QueryLevels.Question(Name, state, words, parties));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
@@ -42,11 +47,13 @@ internal sealed class PlanRun : IRoundSubject
         var before = PlanState.In(state.Content);
         string[] parties = QueryLevels.PartiesOf(order, sum);
         long[] words = sum.Integers();
+        int header = AnswerHeader.LengthOf(before.Plan);
         var after = before.Parties is []
             ? before with
             {
-                Plan = before.Plan.MaySettle ? Settled(before.Plan, words) : before.Plan,
-                Parties = InOrderOfSites(before.Plan, parties, words),
+                Plan = before.Plan.MaySettle ? Settled(before.Plan, words[..header]) : before.Plan,
+                Parties = InOrderOfSites(before.Plan, parties, words[..header]),
+                Differences = PooledDifferences.NamedIn(words[header..]),
                 Revision = StudyState.CurrentRevision,
                 Where = Where,
                 BySite = IsBySite ? SiteRelease.Asked : null,
@@ -91,6 +98,11 @@ internal sealed class PlanRun : IRoundSubject
         if (before.Current is null)
         {
             return before with { BySite = before.BySite!.After(PlanSheets.Of(before).Sheets, words) };
+        }
+
+        if (before.Differences is { Open: not [] } differences)
+        {
+            return before with { Differences = differences.After(words[AnswerHeader.LengthOf(before.Plan)..], before.Plan.MinRows) };
         }
 
         if (AnswerHeader.FailureIn(before.Plan, words) is { } failure)

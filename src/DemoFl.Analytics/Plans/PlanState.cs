@@ -22,6 +22,9 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     /// <summary>The rounds that follow the pooled result if the job sets by-site; otherwise null.</summary>
     public SiteRelease? BySite { get; init; }
 
+    /// <summary>The small differences that sites of a project have named in the roll call; null if there are none.</summary>
+    public PooledDifferences? Differences { get; init; }
+
     /// <summary>The plan's own filter, for the report. The roll call sets it, because an approved plan's text lacks it.</summary>
     public string? Where { get; init; }
 

@@ -11,7 +11,7 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
     public string Id => Decision.Ask.Id;
 
     /// <summary>The terms that hold here.</summary>
-    public ProjectScope Scope => Terms.Scope.Within(Decision.Narrowed ?? Terms.Scope);
+    public ProjectScope Scope => Terms.ScopeUnder(Decision);
 
     /// <summary>Whether the owner's approval stands, also after the project's last day.</summary>
     public bool IsApproved => Decision.State == RequestState.Approved;
@@ -72,7 +72,8 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
 
         return true;
 
-        Decision Narrowed(Decision found) => found with { Narrowed = scope, InheritsNarrowing = false };
+        Decision Narrowed(Decision found) =>
+            found with { Narrowed = scope, InheritsNarrowing = false, AcceptsMediumRisk = scope.Risk == Risk.Medium };
 
         Decision? NarrowedUnlessApproved(Decision? found)
         {

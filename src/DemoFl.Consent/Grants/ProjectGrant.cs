@@ -34,7 +34,7 @@ internal sealed class ProjectGrant(ProjectTerms terms, Func<ConsentPlace> place,
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the project's approval", decision?.Note ?? ""));
         }
 
-        var scope = terms.Scope.Within(decision.Narrowed ?? terms.Scope);
+        var scope = terms.ScopeUnder(decision);
         return scope.HasEndedAt(clock.GetUtcNow()) ? throw new NoAnswerException($"the project ended on {scope.Ends:O}") : scope;
     }
 

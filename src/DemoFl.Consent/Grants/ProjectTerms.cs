@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 
 namespace DemoFl.Consent;
 
@@ -31,13 +32,27 @@ internal sealed record ProjectTerms(
     /// <summary>The longest <see cref="Text"/>, so that it fits into an announcement beside a plan.</summary>
     public const int MaxLength = 1 << 20;
 
+    /// <summary>The key of a request that has warned its owner of a medium risk. Stored approvals have it, so it must not change.</summary>
+    private const string MediumRisk = "Findings that expose a person pass unasked.";
+
     /// <summary>The canonical JSON.</summary>
     [JsonIgnore]
     public string Text => JsonSerializer.Serialize(this, ConsentJson.Default.ProjectTerms);
 
     /// <summary>The owner's request, without its details. It has the same ID at every site.</summary>
     [JsonIgnore]
-    public Ask Request => new(AskKind.Project, Text, $"The project {Name}");
+    public Ask Request => new(AskKind.Project, Text, $"The project {Name}")
+    {
+        Disclosures = Scope.Risk == Risk.Medium ? [MediumRisk] : null,
+    };
+
+    /// <summary>The terms at a site. A medium risk holds only if its owner has set it, or her request has warned of it.</summary>
+    public ProjectScope ScopeUnder(Decision decision)
+    {
+        var scope = Scope.Within(decision.Narrowed ?? Scope);
+        bool isAccepted = decision.AcceptsMediumRisk || decision.Ask.Disclosures?.Contains(MediumRisk) == true;
+        return isAccepted ? scope : scope with { Risk = Risk.Low };
+    }
 
     /// <summary>Null unless the text is canonical, and has no unknown part.</summary>
     public static ProjectTerms? Find(string text)

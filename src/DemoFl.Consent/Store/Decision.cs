@@ -38,6 +38,10 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     /// <summary>Whether all of that narrowing follows from other versions of the project, so that deleting this one loses none.</summary>
     public bool InheritsNarrowing { get; init; }
 
+    /// <summary>Whether the owner has herself set a project's risk to medium.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AcceptsMediumRisk { get; init; }
+
     /// <summary>The risk at which a project has approved a plan in place of its owner, or null.</summary>
     public Privacy.Risk? PassedAt { get; init; }
 

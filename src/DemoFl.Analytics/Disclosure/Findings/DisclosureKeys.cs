@@ -29,6 +29,16 @@ internal static class DisclosureKeys
         $"{Listed(found.Sources)} singles out {found.Persons} of your {unit}. That reveals their {Listed(found.Columns)}, "
         + "unless other sites have similar rows or a rare category is merged.";
 
+    /// <summary>A person's own value. The column's digest ties the row's number to one version of the table.</summary>
+    public static string Value(int row, string column, ulong digest) => $"The {column} ({digest:x}) of row {row}.";
+
+    /// <summary>A total over a few persons, of whom this is one.</summary>
+    public static string Total(int row, string column, ulong digest) => $"A total of {column} ({digest:x}) with row {row}.";
+
+    /// <summary>A finding about an expression, in any question.</summary>
+    public static string Expression(FindingKind kind, string key, IEnumerable<ulong> digests, int persons, int[] rows) =>
+        $"{kind} of {Ask.IdOf($"{key} {string.Join(',', digests)}")} for {persons} persons, in the rows [{string.Join(',', rows)}].";
+
     public static string Source(string question, bool isEarlier) => $"{(isEarlier ? "the earlier answer to " : "")}'{question}'";
 
     public static string RandomIntercept(string question) =>

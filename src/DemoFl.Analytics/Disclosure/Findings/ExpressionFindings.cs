@@ -98,5 +98,9 @@ internal sealed class ExpressionFindings(string name, Study study, OwnerTable ta
     private Func<int, double> ReaderOf(RowExpression expression) => OwnerTable.ReaderOf(expression, field => table[field]);
 
     private DisclosureFinding About(FindingKind kind, RowExpression expression, int persons, params int[] rows) =>
-        new(kind, [$"{expression.Source} in '{name}'"], [.. expression.Fields.Select(table.NameOf)], persons) { Rows = rows };
+        new(kind, [$"{expression.Source} in '{name}'"], [.. expression.Fields.Select(table.NameOf)], persons)
+        {
+            Rows = rows,
+            Covers = [DisclosureKeys.Expression(kind, expression.Key, expression.Fields.Select(table.DigestOf), persons, rows)],
+        };
 }

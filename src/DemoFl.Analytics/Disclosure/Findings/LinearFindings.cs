@@ -19,6 +19,9 @@ internal sealed class LinearFindings(
     CancellationToken cancellation
 )
 {
+    /// <summary>Whether the sites can count a small difference together, as in a project's plan.</summary>
+    public bool NamesPairs { get; init; }
+
     public DisclosureFinding[] Find(int minRows)
     {
         var (test, all) = log.Test(earlier, asked, table, cancellation);
@@ -34,10 +37,11 @@ internal sealed class LinearFindings(
         var plainTest = choices is [] ? null : TestWithoutComputedNumbers(choices);
         var plainlyCombined = (plainTest?.Combined() ?? []).Select(exposure => exposure.Row).ToHashSet();
         var plainlyAlone = (plainTest?.Alone() ?? []).Select(exposure => exposure.Row).ToHashSet();
+        var few = NamesPairs ? test.Differences.Few(minRows) : test.CloseGroups(minRows, includesPooled: true);
         return
         [
             .. Grouped(combined, DisclosureKeys.Combined, e => IsDueToGaps(e) ? FindingKind.MissingValue : KindOf(e, plainlyCombined)),
-            .. Grouped(test.CloseGroups(minRows, includesPooled: true), DisclosureKeys.CloseGroups, _ => FindingKind.SmallDifference),
+            .. Grouped(few, DisclosureKeys.CloseGroups, _ => FindingKind.SmallDifference),
             .. Grouped(alone, DisclosureKeys.Alone, e =>
                 IsDueToGaps(e) || IsRare(e, all, choices) ? FindingKind.RareValue : KindOf(e, plainlyAlone)
             ),
@@ -75,9 +79,11 @@ internal sealed class LinearFindings(
             foreach (var ofQuestions in exposures.GroupBy(exposure => string.Join(',', exposure.Questions)))
             {
                 string key = keyOf(FindingOf(default, [.. ofQuestions], all), test.Unit);
-                foreach (var ofKind in ofQuestions.GroupBy(kindOf))
+
+                // The total can hide one difference and not another, so each is a finding of its own.
+                foreach (var ofKind in ofQuestions.GroupBy(exposure => (Kind: kindOf(exposure), exposure.Pairs)))
                 {
-                    yield return FindingOf(ofKind.Key, [.. ofKind], all) with
+                    yield return FindingOf(ofKind.Key.Kind, [.. ofKind], all) with
                     {
                         Key = key,
                     };
@@ -115,7 +121,22 @@ internal sealed class LinearFindings(
         return new DisclosureFinding(kind, [.. sources], [.. found.Select(exposure => exposure.Column).Distinct()], persons)
         {
             Rows = rows,
+            Pairs = found[0].Pairs,
+            Covers = [.. found.SelectMany(CoversOf)],
         };
+    }
+
+    /// <summary>An approval of a person's own value also covers a total that has it.</summary>
+    private IEnumerable<string> CoversOf(Exposure exposure)
+    {
+        string column = exposure.Column;
+        ulong digest = table.DigestOf(asked.SelectMany(question => question.Columns).First(field => field.Value == column).Key);
+        if (exposure.Row is { } own)
+        {
+            return [DisclosureKeys.Value(own, column, digest), DisclosureKeys.Total(own, column, digest)];
+        }
+
+        return exposure.Members.Select(row => DisclosureKeys.Total(row, column, digest));
     }
 
     /// <summary>

@@ -7,7 +7,14 @@ namespace DemoFl.Analytics.Disclosure;
 /// <param name="Questions">The indices of questions whose answers suffice.</param>
 /// <param name="Row">The first row of the one person whose values follow; null for a sum over a few.</param>
 /// <param name="Rows">The number of persons.</param>
-internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1);
+internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1)
+{
+    /// <summary>The first row of each of those few, if <see cref="GroupDifferences"/> has found them.</summary>
+    public int[] Members { get; init; } = [];
+
+    /// <summary>The keys of the pairs of groups that differ in them.</summary>
+    public ulong[] Pairs { get; init; } = [];
+}
 
 /// <summary>
 /// Finds what new questions reveal about single rows, together with earlier ones. For each column, it puts all weight vectors that are
@@ -51,6 +58,8 @@ internal sealed class LinearTest
 
     /// <summary>The word for what its findings count.</summary>
     public string Unit => _persons is null ? "rows" : "persons";
+
+    public GroupDifferences Differences => new(_vectors, _firstNew, _persons);
 
     /// <summary>The uses of each column that a new question reads.</summary>
     private IEnumerable<WeightUse[]> Columns

@@ -23,8 +23,6 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
     /// <summary>Whether both are of the same question, whatever its categories were merged into.</summary>
     public bool IsOfSameQuestion(QuestionWeights other) => (Name, Schema) == (other.Name, other.Schema);
 
-    public bool IsOf(StudyQuestion question) => (Name, Schema) == ($"{question}", question.Schema);
-
     public string ToJson() => JsonSerializer.Serialize(this, StudyJson.Default.QuestionWeights);
 }
 

@@ -279,7 +279,8 @@ internal sealed class WeightVectors
         Factor Defined(Factor factor) => factor with { Definition = $"{variable.Expression} {variable.Part} {factor.Categories}" };
     }
 
-    private BitArray RowsOf(int indicator)
+    /// <summary>The rows of an indicator. No caller may change them.</summary>
+    public BitArray RowsOf(int indicator)
     {
         if (!_indicators.TryGetValue(indicator, out var rows))
         {

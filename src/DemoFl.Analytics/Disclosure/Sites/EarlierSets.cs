@@ -96,11 +96,11 @@ internal sealed class EarlierSets(OwnerTableSource source, PlanOffer? plan = nul
         // A question can leave further entries, under other texts.
         var own = _requests.Questions.Where(IsOfPlan).Select(RunAndSitesOf).ToHashSet();
         var others = _requests.Questions.Where(question => !own.Contains(RunAndSitesOf(question)));
-        return [.. others.Select(question => question.Sites).DistinctBy(SiteRequests.GroupOf)];
+        return [.. others.Select(question => question.Sites).DistinctBy(sites => string.Concat(sites))];
 
         bool IsOfPlan(LoggedQuestion logged) => planned[logged.Text].Any(sites => sites is [] || DifferenceOf(logged.Sites, sites) == 0);
 
-        static (string Run, string Group) RunAndSitesOf(LoggedQuestion question) => (question.Run, SiteRequests.GroupOf(question.Sites));
+        static (string Run, string Group) RunAndSitesOf(LoggedQuestion question) => (question.Run, string.Concat(question.Sites));
     }
 
     private LoggedFit[] ReadJobs()

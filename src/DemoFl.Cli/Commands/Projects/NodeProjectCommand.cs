@@ -44,7 +44,7 @@ internal sealed class NodeProjectCommand
 
             Examples:
               demofl node project --config node.yaml
-              demofl node project breast --set risk=low --set max-questions=50
+              demofl node project breast --set columns=age,death --set max-questions=50
               demofl node project breast --end
             """
         )
