@@ -42,6 +42,18 @@ internal sealed class DisclosurePreview
     /// <summary>The persons who are in any question.</summary>
     public string Persons => PersonsIn(_table, _questions.SelectMany(asked => RowsOf(asked.Study).Used));
 
+    private int MinRows => _questions.Max(question => question.Study.MinRows);
+
+    /// <summary>The questions' entries for the weight log, before any categories are merged.</summary>
+    private QuestionWeights[] Asked =>
+        field ??= Array.ConvertAll(_questions, question =>
+            question.Study.LoggedWeights.ToEntry() with
+            {
+                Name = question.Name,
+                Columns = question.Study.Cohort.Fields.ToDictionary(index => index, _table.NameOf),
+            }
+        );
+
     public static int CountPersons(OwnerTable table, IEnumerable<int> rows) =>
         rows.DistinctBy(row => table.ByPerson?.PersonOf[row] ?? row).Count();
 
@@ -58,26 +70,14 @@ internal sealed class DisclosurePreview
     public StudyRows RowsOf(Study study) => new(_table, study.Cohort, new CountNoise(_book.Key)) { Cancellation = _cancellation };
 
     /// <summary>All that the questions reveal, together and with the earlier answers.</summary>
-    /// <param name="includesKnown">
-    /// Whether to add the findings of the questions by themselves. Earlier answers are tested as if they covered today's rows, so they hide
-    /// all that a repeated question reveals about new persons.
-    /// </param>
-    public DisclosureFinding[] Findings(bool includesKnown = false)
+    public DisclosureFinding[] Findings()
     {
-        var asked = Array.ConvertAll(_questions, question =>
-            question.Study.LoggedWeights.ToEntry() with
-            {
-                Name = question.Name,
-                Columns = question.Study.Cohort.Fields.ToDictionary(field => field, _table.NameOf),
-            }
-        );
         var earlier = WeightLog.Read(_source);
-        var log = new WeightLog(_source, _book);
+        var log = new WeightLog(_source, _book) { ReadsAllColumns = true };
         return
         [
-            .. After(earlier),
-            .. includesKnown && earlier is not [] ? After([]) : [],
-            .. new FlowFindings(log, _table, _cancellation).Find(log.ApprovedOf(earlier), _questions, asked),
+            .. LinearAfter(log, earlier),
+            .. new FlowFindings(log, _table, _cancellation).Find(log.ApprovedOf(earlier), _questions, Asked),
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
@@ -85,10 +85,24 @@ internal sealed class DisclosurePreview
             .. _questions.SelectMany(question => CurveFindings.Of(question.Name, question.Study, _table, _source)),
             .. FittedModels(),
         ];
-
-        DisclosureFinding[] After(QuestionWeights[] answers) =>
-            new LinearFindings(log, answers, asked, _table, _cancellation).Find(_questions.Max(question => question.Study.MinRows));
     }
+
+    /// <summary>
+    /// The further findings of the questions by themselves. Earlier answers are tested as if they covered today's rows, so they hide all
+    /// that a repeated question reveals about new persons.
+    /// </summary>
+    public DisclosureFinding[] FindingsAlone() => WeightLog.Read(_source) is [] ? [] : LinearAfter(new WeightLog(_source, _book), []);
+
+    /// <inheritdoc cref="GroupDifferences.Count"/>
+    public long[] CountDifferences(ulong[] pairs)
+    {
+        var log = new WeightLog(_source, _book) { ReadsAllColumns = true };
+        var (test, _) = log.Test(WeightLog.Read(_source), Asked, _table, _cancellation);
+        return test?.Differences.Count(pairs, MinRows) ?? new long[pairs.Length];
+    }
+
+    private DisclosureFinding[] LinearAfter(WeightLog log, QuestionWeights[] earlier) =>
+        new LinearFindings(log, earlier, Asked, _table, _cancellation) { NamesPairs = _source.Project is not null }.Find(MinRows);
 
     private IEnumerable<DisclosureFinding> CloseCohorts()
     {

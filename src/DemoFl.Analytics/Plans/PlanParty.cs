@@ -228,7 +228,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
 
         _otherAnswers = others;
-        _openPairs = review.OpenPairs;
+        _openPairs = hasNews ? review.OpenPairs : [];
         return null;
     }
 

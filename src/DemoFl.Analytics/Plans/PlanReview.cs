@@ -20,8 +20,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     /// <summary>The pairs of groups whose total hides their difference; null before the sites have counted.</summary>
     public ulong[]? HiddenPairs { get; init; }
 
-    /// <summary>The pairs that <see cref="RevealsMore"/> has left for that count.</summary>
-    public ulong[] OpenPairs { get; private set; } = [];
+    /// <summary>The pairs that <see cref="RevealsMore"/> has left for that count; null if it has not found the approved table.</summary>
+    public ulong[]? OpenPairs { get; private set; }
 
     private bool HasFlows => offer.Own.Any(question => _plan.QuestionOf(question).Where is not null);
 
@@ -131,6 +131,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private Ask? WithNewDisclosures(Decision decision, TableVersion version, bool ofOwnEstimates = false)
     {
         var known = decision.Ask;
+        OpenPairs = [];
         bool judgesTotals = !ofOwnEstimates && _project.AwaitsTotals;
         var evaluation = Evaluate(offer, version, skipsAnswered: !judgesTotals);
         var findings = judgesTotals ? AfterTotals(evaluation, version, known) : evaluation.Findings;

@@ -17,7 +17,7 @@ internal static class ProjectWords
         string sites = terms.MinSites == terms.Sites.Length ? $"all {terms.MinSites}" : $"at least {terms.MinSites}";
         string waiting = terms.Schema is null
             ? "Code and changed sites still wait for you, but your node cannot notice changed data."
-            : "High risks, code, and changed tables or sites still wait for you.";
+            : $"{(scope.Risk == Risk.Low ? "Findings" : "Only high risks")}, code, and changed tables or sites still wait for you.";
         string pair = terms.MinSites == TwoSites.Count ? " The other site can compute yours." : "";
         string curves = scope.ExactCurves ? " Its curves show single persons' times of death or other events." : "";
         var summary = new RequestSummary(FindingOf(scope), persons, scope.Columns)
@@ -135,11 +135,24 @@ internal static class ProjectWords
             );
         }
 
+        if (scope.Risk == Risk.Medium && scope.Work.Contains(ProjectWork.Studies))
+        {
+            return new(
+                Risk.High,
+                "It sets risk: medium. Questions that expose a person with a missing, rare or extreme value then run without asking you.",
+                "Narrow it to risk=low, unless these analysts may see individual records."
+            );
+        }
+
+        if (scope.Work.Contains(ProjectWork.Training) || scope.ExactCurves)
+        {
+            return new(Risk.Medium, "Answers are exact. A model without noise or an exact curve can expose one person's values.", Advice);
+        }
+
         return new(
-            Risk.Medium,
-            "Answers are exact. A rare combination of values, a missing value or a survival curve can expose one person's values. "
-                + "Anyone who knows that person can find them.",
-            Advice
+            Risk.Low,
+            "Answers are exact. Your node tests each question, and asks you first if it finds that a person could be exposed.",
+            "Approve if your data may be used for this purpose."
         );
     }
 
@@ -160,6 +173,12 @@ internal static class ProjectWords
                     + "who knows one of those can find them. To be asked first, narrow the project to exact-curves=false."
                 : "Survival curves whose steps pool at least min-rows events. The server sees each time in order to pool them, and the "
                     + "median of a large group is one person's time.";
+        }
+
+        if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Low)
+        {
+            yield return "Groups that differ by a few of your persons, if they differ by at least min-rows persons at all sites together. "
+                + "The server sees those totals. Questions about persons and columns that you have approved before.";
         }
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Medium)

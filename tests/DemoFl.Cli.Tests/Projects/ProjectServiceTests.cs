@@ -17,7 +17,7 @@ public sealed class ProjectServiceTests
     public async Task Project_ApprovedOnce_RunsStudiesTrainingAndFunctionsOnItsCohort()
     {
         await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync("work=studies,training,functions", "where=age >= 40");
+        await service.ApproveAsync("work=studies,training,functions", "where=age >= 40", "risk=medium");
         int[] ages = [.. service.Sites.SelectMany(ProjectService.AgesAt).Where(age => age >= 40)];
 
         Assert.Contains($"{ages.Length}", await service.AskAsync(Doses), StringComparison.Ordinal);
@@ -57,6 +57,31 @@ public sealed class ProjectServiceTests
         Assert.Equal(Risk.High, request.Text.Risk);
         request.Decide(approves ? RequestState.Approved : RequestState.Denied);
         await (approves ? service.ResultAsync(job) : service.FailureAsync(job, "its owner has denied the question"));
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(3)]
+    public async Task Question_LeavesOutAFewAtEachSite_WaitsOnlyIfTheyAreFewTogether(int lacking)
+    {
+        await using var service = await ProjectService.StartAsync();
+        foreach (string path in service.Sites.Select(site => service.Folder[$"{site}.csv"]))
+        {
+            File.AppendAllLines(path, Enumerable.Range(1, lacking).Select(dose => $"40,{dose},"));
+        }
+
+        await service.ApproveAsync();
+        await service.AskAsync(Doses);
+
+        uint job = await service.SubmitAsync([.. Doses, "by=died"]);
+        if (lacking == 3)
+        {
+            await service.UntilWaitingAsync(job, "it waits for its owner's approval");
+            await ApproveUntilAnsweredAsync(service, job);
+        }
+
+        await service.ResultAsync(job);
+        Assert.All(service.Sites, site => Assert.Equal(lacking == 3 ? 2 : 1, service.RequestsAt(site).Length));
     }
 
     [Fact]

@@ -10,7 +10,7 @@ using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Audit;
 
-/// <summary>Sites whose owners have approved a project on the planted table, and decide nothing else. A wait is a refusal here.</summary>
+/// <summary>Sites whose owners have approved a project, by default on the planted table. A wait is a refusal here.</summary>
 internal sealed class ProjectSites
 {
     private static readonly string[] Names = ["site-0", "site-1", "site-2"];
@@ -54,6 +54,15 @@ internal sealed class ProjectSites
         return ProjectFile.Read(path: null, keys, "analyst", DateOnly.MinValue);
     }
 
+    /// <summary>Whether an owner approves a further request.</summary>
+    public Func<Ask, bool> Approves { get; set; } = _ => false;
+
+    /// <summary>The further requests that owners have approved.</summary>
+    public List<(int Site, Ask Request)> Approved { get; } = [];
+
+    /// <summary>Changes each state before the server broadcasts it.</summary>
+    public Func<SubjectState, SubjectState> Tamper { get; set; } = state => state;
+
     /// <summary>The findings that a site has logged as passed.</summary>
     public IEnumerable<string> FindingsAt(int site) =>
         AskedQuestion.Read(_tables[site].Book).Select(asked => asked.Finding).OfType<string>();
@@ -61,13 +70,47 @@ internal sealed class ProjectSites
     /// <exception cref="NoAnswerException">The question is refused, or waits for an owner.</exception>
     public async Task<TaskResult> AskAsync(string question)
     {
+        while (true)
+        {
+            try
+            {
+                return await AttemptAsync(question);
+            }
+            catch (NoAnswerException)
+            {
+                if (!ApprovePending())
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    private bool ApprovePending()
+    {
+        int before = Approved.Count;
+        foreach (var (site, table) in _tables.Index())
+        {
+            foreach (var pending in table.Approvals.All.Where(found => found.State == RequestState.Pending && Approves(found.Ask)))
+            {
+                table.Approvals.Decide(pending, RequestState.Approved);
+                Approved.Add((site, pending.Ask));
+            }
+        }
+
+        return Approved.Count > before;
+    }
+
+    private async Task<TaskResult> AttemptAsync(string question)
+    {
         var values = ValuesOf(question);
         var (job, parties) = Join(values);
         var state = job.Begin!;
         while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion asked })
         {
+            Assert.InRange(asked.Terms.Length, 1, job.Parameters.Length);
             var (order, sum) = await SumAsync(parties, asked.Terms, state);
-            state = job.About.Take(state, order, sum).State;
+            state = Tamper(job.About.Take(state, order, sum).State);
         }
 
         return job.About.Next(state) is NextStep.End { Succeeded: false } end
@@ -134,6 +177,7 @@ internal sealed class ProjectSites
         {
             var vector = new RingVector(RingWidth.Bits64, order.Length);
             var answer = await party[terms.Subject].AnswerAsync(order, new SigningNode(state, id), default);
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
             answer.Write(vector, lanes);
             sum.Add(vector);
         }

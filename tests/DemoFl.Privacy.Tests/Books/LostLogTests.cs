@@ -82,6 +82,35 @@ public sealed class LostLogTests : FolderTests
             AssertLost(() => OwnerBook.Open(Book).TryEnterWeights("second", known: 0));
         });
 
+    [Fact]
+    public Task Read_AfterOwnAndOtherProcessesLines_ParsesEachLineOnce()
+    {
+        var other = ExecutionContext.Capture()!;
+        return AsNode(() =>
+        {
+            new AskedQuestion("run", "ana", "first", "{}").AppendTo(Book);
+            var first = AskedQuestion.Read(Book)[0];
+            ExecutionContext.Run(other, _ => new AskedQuestion("run", "ben", "second", "{}").AppendTo(Book), null);
+            new AskedQuestion("run", "ana", "third", "{}").AppendTo(Book);
+
+            Assert.Equal(["first", "second", "third"], AskedQuestion.Read(Book).Select(asked => asked.Text));
+            Assert.Same(first, AskedQuestion.Read(Book)[0]);
+        });
+    }
+
+    [Fact]
+    public Task Read_AnotherLogOfTheSameLengthAndTime_IsRefused() =>
+        AsNode(() =>
+        {
+            string path = AskedQuestion.PathOf(Book);
+            new AskedQuestion("run", "ana", "first", "{}").AppendTo(Book);
+            var written = File.GetLastWriteTimeUtc(path);
+            File.WriteAllText(path, File.ReadAllText(path).Replace("first", "other", StringComparison.Ordinal));
+            File.SetLastWriteTimeUtc(path, written);
+
+            AssertLost(() => AskedQuestion.Read(Book));
+        });
+
     private static Task AsNode(Action work) =>
         Task.Run(() =>
         {

@@ -64,6 +64,12 @@ internal sealed record DisclosureFinding(FindingKind Kind, string[] Sources, str
     /// <summary>The first row of each single person.</summary>
     public int[] Rows { get; init; } = [];
 
+    /// <summary>The keys of the persons and columns, or of the expression, that it is about. They name no question.</summary>
+    public string[] Covers { get; init; } = [];
+
+    /// <summary>The keys of <see cref="GroupDifferences"/>. It is void if each pair differs in m persons at all sites together.</summary>
+    public ulong[] Pairs { get; init; } = [];
+
     public static string[] KeysOf(IEnumerable<DisclosureFinding> findings)
     {
         var keys = findings.Select(finding => finding.Key).OfType<string>();

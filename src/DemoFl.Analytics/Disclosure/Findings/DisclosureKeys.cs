@@ -35,6 +35,9 @@ internal static class DisclosureKeys
     /// <summary>A total over a few persons, of whom this is one.</summary>
     public static string Total(int row, string column, ulong digest) => $"A total of {column} ({digest:x}) with row {row}.";
 
+    /// <summary>A person whom the counts of any filters set apart, alone or among a few.</summary>
+    public static string Counted(int row, bool isAlone, ulong digest) => $"A count ({digest:x}) {(isAlone ? "of" : "with")} row {row}.";
+
     /// <summary>A finding about an expression, in any question.</summary>
     public static string Expression(FindingKind kind, string key, IEnumerable<ulong> digests, int persons, int[] rows) =>
         $"{kind} of {Ask.IdOf($"{key} {string.Join(',', digests)}")} for {persons} persons, in the rows [{string.Join(',', rows)}].";

@@ -34,17 +34,17 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             .. BesideGroups(added, [.. approved, .. weights], minRows),
             .. BesideGroups(earlier, weights, minRows),
         ];
-        return findings.DistinctBy(found => found.Key);
+        return findings.DistinctBy(found => found.Covers[0]);
     }
 
     /// <summary>The persons in whom a group differs from a stage that only a flow counts, if they are fewer than m.</summary>
-    private static IEnumerable<int> BetweenStagesAnd(BitArray group, Filter filter, int minRows)
+    private static IEnumerable<int[]> BetweenStagesAnd(BitArray group, Filter filter, int minRows)
     {
         // If a group of the filter's own rows is close to a stage, the later steps are small, and the flow merges them.
         bool hasOtherPersons = new BitArray(filter.Stages[^1]).Not().And(group).HasAnySet();
         var stages = hasOtherPersons ? filter.Stages[1..^1] : [];
         var differences = stages.Select(stage => FirstIn(new BitArray(stage).Xor(group), minRows));
-        return differences.Where(persons => persons.Length < minRows).SelectMany(persons => persons);
+        return differences.Where(persons => persons.Length < minRows);
     }
 
     private static int[] FirstIn(BitArray persons, int count)
@@ -89,7 +89,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         var counted = filters.DistinctBy(filter => (filter.Text, filter.HasFlow));
         var stages = counted.SelectMany(filter => filter.HasFlow ? filter.Stages[1..] : filter.Stages[^1..]);
         BitArray[] sets = [new BitArray(Persons, true), .. stages];
-        return Exposed(sets, minRows).Select(person => FindingOf(person, distinct));
+        return Exposed(sets, minRows).Select(exposed => FindingOf(exposed.Person, exposed.IsAlone, distinct));
     }
 
     /// <summary>Compares pairs, because the many categories of a plan give every person of a small site a high leverage.</summary>
@@ -107,30 +107,40 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             cancellation.ThrowIfCancellationRequested();
             foreach (var filter in distinct)
             {
-                foreach (int person in BetweenStagesAnd(group, filter, minRows))
+                var differences = BetweenStagesAnd(group, filter, minRows);
+                foreach (var found in differences.SelectMany(few => few.Select(person => FindingOf(person, few is [_], [filter]))))
                 {
-                    yield return FindingOf(person, [filter]);
+                    yield return found;
                 }
             }
         }
     }
 
-    private DisclosureFinding FindingOf(int person, Filter[] filters)
+    private DisclosureFinding FindingOf(int person, bool isAlone, Filter[] filters)
     {
         string[] sources = [.. filters.Select(filter => filter.Source)];
         string[] columns = [.. filters.SelectMany(filter => filter.Columns).Distinct()];
         int row = table.ByPerson is null ? person : Array.IndexOf(table.ByPerson.PersonOf, person);
-        return new(FindingKind.CloseFlows, sources, columns, Persons: 1) { Rows = [row], Key = DisclosureKeys.CloseFlows(row) };
+        return new(FindingKind.CloseFlows, sources, columns, Persons: 1)
+        {
+            Rows = [row],
+            Key = DisclosureKeys.CloseFlows(row),
+            Covers = [DisclosureKeys.Counted(row, isAlone, filters[0].Digest)],
+        };
     }
 
     /// <summary>The persons whose leverage in these sets is that of a group of fewer than m.</summary>
-    private IEnumerable<int> Exposed(BitArray[] sets, int minRows)
+    private IEnumerable<(int Person, bool IsAlone)> Exposed(BitArray[] sets, int minRows)
     {
         var atoms = AtomsOf(sets);
         var projection = new Projection(GramOf(sets));
         double limit = 1 / (minRows - 0.5);
         var small = atoms.Where(atom => atom.Count < minRows);
-        return small.Where(atom => projection.LeverageOf(MembershipsOf(atom[0], sets)) > limit).SelectMany(atom => atom);
+        return from atom in small
+            let leverage = projection.LeverageOf(MembershipsOf(atom[0], sets))
+            where leverage > limit
+            from person in atom
+            select (person, leverage >= Projection.MaxLeverage);
     }
 
     /// <summary>The groups of persons that no set divides.</summary>
@@ -208,7 +218,8 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         string[] columns = [.. FieldsOf(steps).Select(read.NameOf)];
         var keys = steps.SelectMany(step => step.Conditions).Select(condition => condition.Key);
         BitArray[] stages = [.. FilterSteps.Remaining(steps, read).Select(PersonsOf)];
-        return new Filter(source, string.Join('\n', keys.Concat(columns)), columns, stages);
+        ulong digest = FieldsOf(steps).Aggregate(0UL, (sum, field) => sum + read.DigestOf(field));
+        return new Filter(source, string.Join('\n', keys.Concat(columns)), columns, stages, digest);
     }
 
     private BitArray PersonsOf(int[] rows)
@@ -226,7 +237,8 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     /// <param name="Text">Equal for the same conditions on the same columns in the same order.</param>
     /// <param name="Columns">The columns that it reads.</param>
     /// <param name="Stages">All persons, and those who remain after each step.</param>
-    private sealed record Filter(string Source, string Text, string[] Columns, BitArray[] Stages)
+    /// <param name="Digest">Changes with the values of its columns.</param>
+    private sealed record Filter(string Source, string Text, string[] Columns, BitArray[] Stages, ulong Digest)
     {
         /// <summary>Whether the counts of all its stages are exact. At level strict they have noise.</summary>
         public bool HasFlow { get; init; } = true;

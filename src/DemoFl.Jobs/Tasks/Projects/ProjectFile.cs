@@ -150,7 +150,7 @@ internal sealed class ProjectFile
         var schema = ReadSchema();
         string[] columns = schema is null ? [] : [.. ProjectRows.FieldsOf(schema).Select(field => schema.Fields[field].Name)];
         var work = schema is null ? ProjectWork.Training : ProjectWork.Studies;
-        var scope = ScopeFrom(new ProjectScope([analyst], [work], columns, today, Risk.Medium, FreeArguments: true, UsualLimits));
+        var scope = ScopeFrom(new ProjectScope([analyst], [work], columns, today, Risk.Low, FreeArguments: true, UsualLimits));
         string? cohort = ReadCohort(schema);
         RequireUsable(scope, today, hasSchema: schema is not null);
         string[] sorted = [.. sites.Order(StringComparer.Ordinal)];

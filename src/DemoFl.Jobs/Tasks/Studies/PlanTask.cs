@@ -142,7 +142,7 @@ internal sealed class PlanTask : QueryTask
             throw new SettingsException("by-site is set, but the plan asks all sites for no Table 1, model or validation. Leave it out.");
         }
 
-        longest = SiteKeys.LongestAnswer(values, longest);
+        longest = SiteKeys.LongestAnswer(values, Math.Max(longest, AnswerHeader.RollCallOf(plan)));
         var flaws = PlanCheck.FlawsOf(plan);
         string reasons = string.Join(" ", flaws.WarningTexts());
         int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);

@@ -44,6 +44,7 @@ internal sealed class InventingServer
             $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
             $"ends={today.AddDays(ProjectModel.LastDay):O}",
             "work=studies,training,functions",
+            "risk=medium",
             .. ProjectModel.Limits.Keys.Select(limit => $"{KeyOf(limit)}={ProjectModel.ProposedLimit(proposal, limit)}"),
         ];
         Terms = ProjectFile.Read(path: null, keys, Analyst, today);
