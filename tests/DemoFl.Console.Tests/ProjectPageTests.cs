@@ -21,6 +21,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
         schema: schema.json
         ends: 2999-12-31
         work: [studies, training, functions]
+        risk: medium
         max-workspace: 1M
         analysts: [admin, {Colleague}]
         """;

@@ -39,7 +39,7 @@ ends <- Sys.Date() + 30
 propose_trial <- function(...) {
   propose_project(service,
     name = "trial", purpose = "Scores, by arm", sites = names(sites), schema = schema, ends = ends, where = ~ age >= youngest,
-    work = c("studies", "functions"), max_questions = 20, ...
+    work = c("studies", "functions"), risk = "medium", max_questions = 20, ...
   )
 }
 
