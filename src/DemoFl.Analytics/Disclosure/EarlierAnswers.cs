@@ -159,12 +159,14 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
     private bool Check(RoundOrder order, TableQuery query, ulong? noisy, QuestionWeights[] earlier)
     {
-        string? reason = book.ObjectionTo(EntryOf(order, query), noisy);
         if (query.IsApproved)
         {
+            // Only a stale log refuses it.
+            book.Check(answers: null);
             return true;
         }
 
+        string? reason = book.ObjectionTo(EntryOf(order, query), noisy);
         string? ofOtherJobs = FollowsOtherSites(order) ? ExactAnswers.OtherGroup : ObjectionAfterCode(query);
         reason ??= ofOtherJobs;
         string? ofSites = null;

@@ -14,7 +14,7 @@ internal sealed class ProjectFindings(PlanOffer offer, OwnerTableSource source)
     /// <summary>The sentence of a request whose findings have <see cref="DisclosureFinding.Covers"/>.</summary>
     public const string Reach = "Approval also covers the project's later questions with the same persons and columns, or formula.";
 
-    /// <summary>Whether a finding that depends on the other sites waits for their total. A project of medium risk passes it anyway.</summary>
+    /// <summary>Whether a finding that depends on the other sites waits for their total. At a medium risk, it passes anyway.</summary>
     public bool AwaitsTotals => source.Project is { } project && OwnedProject.Find(source.Place, project.Id)?.Scope.Risk == Risk.Low;
 
     private HashSet<string> Accepted => field ??= ReadAccepted();
@@ -43,7 +43,8 @@ internal sealed class ProjectFindings(PlanOffer offer, OwnerTableSource source)
         try
         {
             var questions = offer.Own.Select(planned => (planned.Name, offer.Plan.QuestionOf(planned))).ToArray();
-            return questions is [] ? new long[pairs.Length] : new DisclosurePreview(source, questions, cancellation).CountDifferences(pairs);
+            var preview = questions is [] ? null : new DisclosurePreview(source, questions, cancellation);
+            return preview?.CountDifferences(pairs) ?? new long[pairs.Length];
         }
         catch (Exception e) when (DisclosurePreview.IsFailure(e))
         {
@@ -51,12 +52,9 @@ internal sealed class ProjectFindings(PlanOffer offer, OwnerTableSource source)
         }
     }
 
-    /// <summary>Only the owner's own approvals count, and not those that the project has given in her place.</summary>
     private HashSet<string> ReadAccepted()
     {
-        var decisions = Gate.ReadableDecisions(source.Place, AskKind.Plan);
-        var own = decisions.Where(decision => decision is { State: RequestState.Approved, PassedAt: null });
-        var ofProject = own.Where(decision => StudyPlan.Find(decision.Ask.Terms)?.Project == offer.Plan.Project);
-        return [.. ofProject.SelectMany(decision => decision.Ask.Disclosures ?? [])];
+        var ofProject = source.Project?.ApprovedPlans().Where(plan => StudyPlan.Find(plan.Terms)?.Project == offer.Plan.Project) ?? [];
+        return [.. ofProject.SelectMany(plan => plan.Disclosures ?? [])];
     }
 }

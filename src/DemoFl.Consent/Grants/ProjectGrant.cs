@@ -76,6 +76,13 @@ internal sealed class ProjectGrant(ProjectTerms terms, Func<ConsentPlace> place,
     /// <summary>Whether the owner accepts this risk unasked.</summary>
     public bool Accepts(Risk? risk) => risk is Risk.Low or Risk.Medium && risk <= RequireScope().Risk;
 
+    /// <summary>The plans that the owner has approved herself, in any project. Those that have passed in her place are left out.</summary>
+    public IEnumerable<Ask> ApprovedPlans()
+    {
+        var own = Gate.ReadableDecisions(Place, AskKind.Plan).Where(found => found is { State: RequestState.Approved, PassedAt: null });
+        return own.Select(decision => decision.Ask);
+    }
+
     /// <summary>Whether an ask passes without the owner. Its finding is logged first.</summary>
     public bool Passes(Ask ask)
     {

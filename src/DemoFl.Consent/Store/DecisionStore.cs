@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,8 +9,8 @@ using DemoFl.Storage;
 namespace DemoFl.Consent;
 
 /// <summary>
-/// The decisions of one place, each in a file <c>ID.json</c>. Only this project uses it. Nothing is cached, because the owner decides in
-/// another process. A damaged file is an <see cref="InvalidDataException"/>.
+/// The decisions of one place, each in a file <c>ID.json</c>. Only this project uses it. Each use reads the files, because the owner
+/// decides in another process. A damaged file is an <see cref="InvalidDataException"/>.
 /// </summary>
 internal sealed class DecisionStore(ConsentPlace place)
 {
@@ -17,6 +18,11 @@ internal sealed class DecisionStore(ConsentPlace place)
     private const int MaxUndecided = 100;
 
     private const int MaxLapsed = 32;
+
+    private const int MaxParsed = 2_000;
+
+    /// <summary>The last content of each file, parsed. Every question of a project looks through all earlier decisions.</summary>
+    private static readonly ConcurrentDictionary<string, (byte[] Content, Decision? Decision)> Parsed = new();
 
     private readonly EarlierDecisions _earlier = new(place.Folder);
 
@@ -40,15 +46,21 @@ internal sealed class DecisionStore(ConsentPlace place)
         string path = PathOf(id);
         try
         {
-            if (ReadFile(path) is not { } stored)
+            if (ReadFile(path) is not { } content)
             {
                 return _earlier.Find(id);
             }
 
+            if (Parsed.TryGetValue(path, out var known) && known.Content.AsSpan().SequenceEqual(content))
+            {
+                return known.Decision;
+            }
+
+            var stored = JsonNode.Parse(content) ?? throw new JsonException();
             return (int?)stored["format"] switch
             {
                 null => _earlier.Convert(stored, id),
-                Decision.CurrentFormat => stored.Deserialize(ConsentJson.Default.Decision),
+                Decision.CurrentFormat => Remember(path, content, stored.Deserialize(ConsentJson.Default.Decision)),
                 _ => throw new InvalidDataException($"{path} has a newer format than this program reads. Upgrade DemoFl."),
             };
         }
@@ -143,11 +155,22 @@ internal sealed class DecisionStore(ConsentPlace place)
     private static IEnumerable<Decision> InOrder(IEnumerable<Decision?> decisions) =>
         decisions.OfType<Decision>().OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
 
-    private static JsonNode? ReadFile(string path)
+    private static Decision? Remember(string path, byte[] content, Decision? decision)
+    {
+        if (Parsed.Count >= MaxParsed)
+        {
+            Parsed.Clear();
+        }
+
+        Parsed[path] = (content, decision);
+        return decision;
+    }
+
+    private static byte[]? ReadFile(string path)
     {
         try
         {
-            return JsonNode.Parse(File.ReadAllBytes(path)) ?? throw new JsonException();
+            return File.ReadAllBytes(path);
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

@@ -17,14 +17,14 @@ public sealed class LastingDecisionTests
     public async Task Project_ProposedAgainAndApproved_KeepsHerNarrowingAndHerDenial()
     {
         await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync();
+        await service.ApproveAsync("risk=medium");
         await service.StewardAsync("north", "--set", "columns=age,died", "--set", "risk=low");
         uint denied = await service.SubmitAsync(Curves);
         await service.UntilWaitingAsync(denied, "north (it waits for its owner's approval");
         Assert.Single(service.Pending).Deny("No curves.");
         await service.FailureAsync(denied, "its owner has denied the question");
 
-        await service.ProposeAsync("max-questions=300");
+        await service.ProposeAsync("risk=medium", "max-questions=300");
         await StandingFederation.PollAsync(() => service.Pending.Length == 3);
         string screen = ScreenOf(Assert.Single(service.RequestsAt("north"), request => request.IsPending));
         Array.ForEach(service.Pending, request => request.Approve());
@@ -40,7 +40,7 @@ public sealed class LastingDecisionTests
     public async Task Question_DeniedAndWrittenAnotherWay_WaitsForHer()
     {
         await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync();
+        await service.ApproveAsync("risk=medium");
         await service.StewardAsync("north", "--set", "risk=low");
         await service.UntilWaitingAsync(await service.SubmitAsync(Curves), "north (it waits for its owner's approval");
         Assert.Single(service.Pending).Deny("No curves.");

@@ -79,7 +79,7 @@ public sealed class WholeRequestTests : FolderTests
             "Your narrower terms hold instead.",
             "Changed Since the version that you approved: sites: n1",
             "The other site can compute yours.",
-            "can expose one person's values",
+            "It sets risk: medium.",
             "Your policy refuses its cox, survival, trees and 3 more, even if you approve.",
         ];
         Assert.All(parts, part => Assert.Contains(part, screen, StringComparison.Ordinal));

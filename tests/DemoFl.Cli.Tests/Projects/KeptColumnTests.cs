@@ -14,7 +14,7 @@ public sealed class KeptColumnTests
     public async Task KeptColumn_OfASubgroup_LinesUpWithItsRowsInAStudyThatCountsAsCode()
     {
         await using var service = await ProjectService.StartAsync();
-        await service.ApproveAsync(Keeping);
+        await service.ApproveAsync([.. Keeping, "risk=medium"]);
         string schema = await service.KeepAsync(shift: 1000, "where=age >= 60");
         int persons = service.Sites.SelectMany(ProjectService.AgesAt).Count(age => age >= 60);
 

@@ -83,7 +83,8 @@ public sealed class KeptCopyTests
             File.WriteAllLines(service.Folder[$"{site}.csv"], ["age,file_x,file_w,file_g,file_b,file_n,file_y", .. rows]);
         }
 
-        await service.ApproveAsync("work=studies,training,functions", "max-kept-columns=6", "where=age >= 40", "max-calls=1000");
+        string[] limits = ["max-kept-columns=6", "max-calls=1000"];
+        await service.ApproveAsync(["work=studies,training,functions", "where=age >= 40", "risk=medium", .. limits]);
         await using var session = await service.OpenAsync();
         var result = await session.CallAsync(new DriverRequest("copy", new MapValue()), CancellationToken.None);
         return ((MapValue)result.Value).Text("schema");

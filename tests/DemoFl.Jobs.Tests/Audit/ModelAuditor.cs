@@ -111,7 +111,8 @@ internal sealed class ModelAuditor(int seed, params int[] lacking)
         return sets.Where(set => set[0] == 1 && set.Sum() < MinRows).Any(set =>
         {
             var factors = products.EigenVectors * inverse * products.EigenVectors.Transpose() * weights.TransposeThisAndMultiply(set);
-            return ((weights * factors) - set).L2Norm() < 1e-4 && Math.Abs((factors.DotProduct(values) / set.Sum()) - rows[0]["died"]) < 0.01;
+            double mean = factors.DotProduct(values) / set.Sum();
+            return ((weights * factors) - set).L2Norm() < 1e-4 && Math.Abs(mean - rows[0]["died"]) < 0.01;
         });
     }
 
@@ -150,7 +151,8 @@ internal sealed class ModelAuditor(int seed, params int[] lacking)
             bool lacksGap = row % RowsPerSite < lacking[row / RowsPerSite];
             int age = random.Next(30, 91);
             int local = row < RowsPerSite ? random.Next(2) : 0;
-            double[] values = [random.Next(2), random.Next(1, 1000), random.Next(100, 901), age, random.Next(2), random.Next(50), age, local];
+            double[] secrets = [random.Next(2), random.Next(1, 1000), random.Next(100, 901)];
+            double[] values = [.. secrets, age, random.Next(2), random.Next(50), age, local];
             var own = Columns.Zip(values).ToDictionary();
             own["gap"] = lacksGap ? double.NaN : own["gap"];
             own["died"] = row == 0 || (lacksGap && lacking.Sum() < MinRows) ? run : own["died"];

@@ -63,6 +63,12 @@ internal sealed class ProjectSites
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<SubjectState, SubjectState> Tamper { get; set; } = state => state;
 
+    /// <summary>Whether the other sites only repeat the first one's sums, which saves their work.</summary>
+    public bool MirrorsFirstSite { get; init; }
+
+    /// <summary>The process's CPU time while sites have rated and answered plans.</summary>
+    public TimeSpan SiteTime { get; private set; }
+
     /// <summary>The findings that a site has logged as passed.</summary>
     public IEnumerable<string> FindingsAt(int site) =>
         AskedQuestion.Read(_tables[site].Book).Select(asked => asked.Finding).OfType<string>();
@@ -127,13 +133,19 @@ internal sealed class ProjectSites
     }
 
     /// <summary>As a node does when it joins, the project approves the plan in place of the owner.</summary>
-    private static void RequirePassed(PlanOffer offer, OwnerTableSource table)
+    private void RequirePassed(PlanOffer offer, OwnerTableSource table)
     {
+        var before = Environment.CpuUsage.TotalTime;
+        ProjectTable.Read(table, _terms, default);
         var request = new PlanReview(offer, table, default).ToRequest();
-        if (table.Gate.Decide(new Section(table.Place, request)).Blocking is not null)
+        table.Project!.ChargeQuestion($"{request.Id}\n{request.Version}");
+        var section = DeniedQuestions.AppliedTo(new Section(table.Place, request), offer.Plan, table.Project);
+        if (table.Gate.Decide(section).Blocking is not null)
         {
             throw new NoAnswerException("the question waits for an owner");
         }
+
+        SiteTime += Environment.CpuUsage.TotalTime - before;
     }
 
     private JobValues ValuesOf(string question) =>
@@ -147,13 +159,14 @@ internal sealed class ProjectSites
 
         Dictionary<string, IPartySubject> HandlersAt(OwnerTableSource table, int site)
         {
+            var planned = StudyPlan.Find(job.Description.Plan);
             var dataset = new PartyDataset(_ => [], () => table, 10, KeepsBook: true)
             {
                 Filter = job.Table?.FilterText,
-                Plan = StudyPlan.Find(job.Description.Plan) is { } plan ? new PlanOffer(plan, Names[site]) : null,
+                Plan = planned is null ? null : new PlanOffer(planned, Names[site]) { NeedsApproval = site == 0 || !MirrorsFirstSite },
                 Gate = new() { Project = new ProjectGrant(_terms, () => table.Place, new($"{_run}", "", "", ""), TimeProvider.System) },
             };
-            if (dataset.Plan is { } offer)
+            if (dataset.Plan is { NeedsApproval: true } offer)
             {
                 RequirePassed(offer, dataset.LoggedSource());
             }
@@ -173,10 +186,18 @@ internal sealed class ProjectSites
         order = order with { Run = _run, Participants = [.. ids.OrderBy(id => id.Value)] };
         var sum = new RingVector(RingWidth.Bits64, order.Length);
         var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
+        bool mirrors = MirrorsFirstSite && PlanState.In(state.Content).Parties is not [];
+        PartyAnswer? answer = null;
         foreach (var (party, id) in parties.Zip(ids))
         {
             var vector = new RingVector(RingWidth.Bits64, order.Length);
-            var answer = await party[terms.Subject].AnswerAsync(order, new SigningNode(state, id), default);
+            if (answer is null || !mirrors)
+            {
+                var before = Environment.CpuUsage.TotalTime;
+                answer = await party[terms.Subject].AnswerAsync(order, new SigningNode(state, id), default);
+                SiteTime += Environment.CpuUsage.TotalTime - before;
+            }
+
             Assert.False(Declarations.Of(order).LacksEntry(answer));
             answer.Write(vector, lanes);
             sum.Add(vector);

@@ -85,7 +85,7 @@ internal sealed class GroupDifferences(WeightVectors vectors, int firstNew, Pers
         return hash;
     }
 
-    /// <summary>The first row of each person in whom two indicators differ; none unless they are fewer than m and the shared rows.</summary>
+    /// <summary>The first rows of the persons in whom two indicators differ, if they are fewer than m and the shared rows.</summary>
     private int[] FewBetween(int one, int other, int minRows)
     {
         int[] x = WordsOf(one);

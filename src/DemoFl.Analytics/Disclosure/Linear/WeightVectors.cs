@@ -223,9 +223,10 @@ internal sealed class WeightVectors
         }
     }
 
-    private IEnumerable<(int Index, VectorDefinition Definition, int[] Fields, bool IsMean)> Add(Source source, string? where, WeightSet set)
+    private IEnumerable<(int Index, VectorDefinition Text, int[] Fields, bool IsMean)> Add(Source source, string? where, WeightSet set)
     {
-        string[] conditions = [source.Id, source.Derive, where ?? "", .. set.Complete.Order(StringComparer.Ordinal), "", .. set.NonZero ?? []];
+        var complete = set.Complete.Order(StringComparer.Ordinal);
+        string[] conditions = [source.Id, source.Derive, where ?? "", .. complete, "", .. set.NonZero ?? []];
         string rows = $"{string.Join('\0', conditions)}\0{string.Join(',', set.Dropped)}";
         if (!source.Masks.TryGetValue(rows, out int mask))
         {

@@ -1,0 +1,74 @@
+using System.Globalization;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Plans;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+using Xunit.Abstractions;
+
+namespace DemoFl.Jobs.Tests.Audit;
+
+/// <summary>The CPU time in which one site rates, logs and answers a project's questions, without a network.</summary>
+public sealed class QuestionCostTests(ITestOutputHelper output)
+{
+    private const int Rows = 2_000;
+    private const int Labs = 30;
+
+    /// <summary>The first and the last questions are each averaged over this many.</summary>
+    private const int Averaged = 2;
+
+    private static readonly string? Questions = Environment.GetEnvironmentVariable("DEMOFL_QUESTIONS");
+
+    /// <summary>
+    /// Every table is by arm, so each is tested against all earlier ones. Those between the first and the last are rated and logged, and
+    /// then abandoned, because their sums would take most of the time. Another project warms the process up.
+    /// </summary>
+    [MeasurementFact]
+    public async Task Ask_ManyDifferentTables_TheLastCostsAtMostTwiceTheFirst()
+    {
+        await CostsAsync(questions: 20);
+
+        double[] costs = await CostsAsync(int.Parse(Questions!, CultureInfo.InvariantCulture));
+
+        double first = costs[..Averaged].Average();
+        double last = costs[^Averaged..].Average();
+        var between = costs[Averaged..^Averaged].Chunk(20).Select(some => $"{some.Average():0.00}");
+        output.WriteLine($"CPU-s to rate and log a question, by twenties: {string.Join(' ', between)}");
+        output.WriteLine($"The first {Averaged} take {first:0.000} each, and the last of {costs.Length} take {last:0.000}.");
+        Assert.InRange(last, 0, 2 * first);
+    }
+
+    private static async Task<double[]> CostsAsync(int questions)
+    {
+        SharedLogs.Watch();
+        using var folder = TemporaryFolder.InMemory();
+        var random = new Random(1);
+        string[] labs = [.. Enumerable.Range(0, Labs).Select(lab => $"lab{lab}")];
+        var fields = labs.Select(lab => $$"""{"name": "{{lab}}", "type": "number"}""");
+        string schema = $$"""{"fields": [{"name": "arm", "type": "boolean"}, {{string.Join(", ", fields)}}]}""";
+        var lines = Enumerable.Range(0, Rows).Select(_ => $"{random.Next(2)},{string.Join(',', labs.Select(_ => random.Next(200, 800)))}");
+        string[] table = [$"arm,{string.Join(',', labs)}", .. lines];
+        var sites = new Hospitals(folder, schema, [table, table, table]);
+        string[] terms = [$"schema={folder["schema.json"]}", $"max-questions={questions}"];
+        var project = new ProjectSites(folder, sites, Risk.Low, terms) { MirrorsFirstSite = true };
+        double[] costs = new double[questions];
+        for (int question = 0; question < questions; question++)
+        {
+            random.Shuffle(labs);
+            var before = project.SiteTime;
+            bool isWhole = question < Averaged || question >= questions - Averaged;
+            project.Tamper = state => isWhole || PlanState.In(state.Content).Sums.Length < 2 ? state : throw new TimeoutException();
+            string asked = $"table-one | by=arm | columns={string.Join(',', labs[1..5])} | where={labs[0]} > 500";
+            await (isWhole ? project.AskAsync(asked) : (Task)Assert.ThrowsAsync<TimeoutException>(() => project.AskAsync(asked)));
+            costs[question] = (project.SiteTime - before).TotalSeconds;
+        }
+
+        Assert.InRange(WeightLog.Read(sites.SourceOf(0)).Length, questions, int.MaxValue);
+        return costs;
+    }
+
+    private sealed class MeasurementFactAttribute : FactAttribute
+    {
+        public MeasurementFactAttribute() => Skip = Questions is null ? "It needs a process of its own: scripts/differential cost" : null;
+    }
+}
