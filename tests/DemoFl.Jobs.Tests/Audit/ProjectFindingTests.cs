@@ -83,7 +83,7 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Ask_TheApprovalOfTheSamePersonsIsRevoked_AsksAgain()
+    public async Task Ask_TheApprovalOfTheSamePersonsBecomesADenial_AsksAgain()
     {
         var project = ProjectWith((site, row) => (site, row) is (0, < 3) ? "ab" : "");
         await project.AskAsync(Overall);
@@ -92,7 +92,7 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
 
         await project.AskAsync("table-one | columns=load | by=b");
 
-        Assert.Equal(2, project.Approved.Count);
+        Assert.Contains(project.Approved.Skip(1), again => again.Request.Summary!.Worst.Risk == Risk.Medium);
     }
 
     [Fact]
