@@ -1,6 +1,5 @@
 using System.Globalization;
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Analytics.Plans;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
 using DemoFl.Storage;
@@ -15,25 +14,22 @@ public sealed class QuestionCostTests(ITestOutputHelper output)
     private const int Labs = 30;
 
     /// <summary>The first and the last questions are each averaged over this many.</summary>
-    private const int Averaged = 2;
+    private const int Averaged = 5;
 
     private static readonly string? Questions = Environment.GetEnvironmentVariable("DEMOFL_QUESTIONS");
 
-    /// <summary>
-    /// Every table is by arm, so each is tested against all earlier ones. Those between the first and the last are rated and logged, and
-    /// then abandoned, because their sums would take most of the time. Another project warms the process up.
-    /// </summary>
+    /// <summary>Every table is by arm, so each is tested against all earlier ones. Another project warms the process up.</summary>
     [MeasurementFact]
     public async Task Ask_ManyDifferentTables_TheLastCostsAtMostTwiceTheFirst()
     {
-        await CostsAsync(questions: 20);
+        await CostsAsync(Averaged);
 
         double[] costs = await CostsAsync(int.Parse(Questions!, CultureInfo.InvariantCulture));
 
         double first = costs[..Averaged].Average();
         double last = costs[^Averaged..].Average();
-        var between = costs[Averaged..^Averaged].Chunk(20).Select(some => $"{some.Average():0.00}");
-        output.WriteLine($"CPU-s to rate and log a question, by twenties: {string.Join(' ', between)}");
+        var means = costs.Chunk(20).Select(some => $"{some.Average():0.00}");
+        output.WriteLine($"CPU-s of a question, by twenties: {string.Join(' ', means)}");
         output.WriteLine($"The first {Averaged} take {first:0.000} each, and the last of {costs.Length} take {last:0.000}.");
         Assert.InRange(last, 0, 2 * first);
     }
@@ -56,10 +52,7 @@ public sealed class QuestionCostTests(ITestOutputHelper output)
         {
             random.Shuffle(labs);
             var before = project.SiteTime;
-            bool isWhole = question < Averaged || question >= questions - Averaged;
-            project.Tamper = state => isWhole || PlanState.In(state.Content).Sums.Length < 2 ? state : throw new TimeoutException();
-            string asked = $"table-one | by=arm | columns={string.Join(',', labs[1..5])} | where={labs[0]} > 500";
-            await (isWhole ? project.AskAsync(asked) : (Task)Assert.ThrowsAsync<TimeoutException>(() => project.AskAsync(asked)));
+            await project.AskAsync($"table-one | by=arm | columns={string.Join(',', labs[1..5])} | where={labs[0]} > 500");
             costs[question] = (project.SiteTime - before).TotalSeconds;
         }
 
