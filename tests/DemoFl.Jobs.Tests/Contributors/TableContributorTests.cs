@@ -36,6 +36,16 @@ public sealed class TableContributorTests : FolderTests
     }
 
     [Theory]
+    [InlineData(6, "Model evaluation on 300 held-out rows", "")]
+    [InlineData(5, null, "evaluation-withheld")]
+    public async Task Evaluation_InTwoGroups_NeedsHeldOutRowsAtEverySite(int holders, string? title, string codes)
+    {
+        var (report, _) = await TrainAsync(site => $"{TableOf(site)},test={(site < holders ? "0.5" : "0")}", sites: 6);
+
+        Assert.Equal((title, codes), (report.Rounds[^1].Plot?.Title, CodesOf(report)));
+    }
+
+    [Theory]
     [InlineData(2, "auc-withheld")]
     [InlineData(3, "")]
     public async Task Evaluation_FewSitesHaveEvents_HasNoAuc(int withEvents, string codes)
@@ -171,11 +181,11 @@ public sealed class TableContributorTests : FolderTests
         return Folder.Write($"{site}.csv", $"a,b,y\n{string.Join('\n', lines)}\n");
     }
 
-    private async Task<(RunReport Report, float[] Model)> TrainAsync(Func<int, string> dataOf, bool keepsLogs = false)
+    private async Task<(RunReport Report, float[] Model)> TrainAsync(Func<int, string> dataOf, bool keepsLogs = false, int sites = Sites)
     {
-        await using var federation = await StartAsync($"schema={Schema}", "model=linear", "solver=sgd", "rounds=1");
+        await using var federation = await StartAsync($"schema={Schema}", "model=linear", "solver=sgd", "rounds=1", $"parties={sites}");
         federation.JoinAll(
-            from site in Enumerable.Range(0, Sites)
+            from site in Enumerable.Range(0, sites)
             select new TableTrainer($"n-{site}", job => Datasets.Load($"csv:{dataOf(site)}", job.Table!, DatasetLimits.None), Turns)
             {
                 Spending = keepsLogs ? new(Folder[$"{site}.book"], new(1, 1e-6)) : null,
