@@ -29,4 +29,7 @@ internal interface IRoundSubject
 
     /// <summary>The task for a job whose author has set only these keys. A server's stored settings include the defaults.</summary>
     internal IRoundSubject WithGivenKeys(IReadOnlyList<string> keys) => this;
+
+    /// <summary>The task for a run in which one user holds all the data.</summary>
+    internal IRoundSubject ForLocalRun() => this;
 }

@@ -110,17 +110,24 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// The linear test of a site's own figures, alone and with those that it has released before. The pooled test skips a row that one
     /// question isolates here, because other sites' rows hide it there.
     /// </summary>
+    /// <remarks>
+    /// A project's findings may have been dropped because of those other rows, so its figures are compared too, also with the other
+    /// questions of their run. The owner of a plan has been told its findings on her own rows.
+    /// </remarks>
     /// <returns>A clause for the owner, or null.</returns>
-    public string? ObjectionToOwnFigures(TableQuery query)
+    public string? ObjectionToOwnFigures(RoundOrder order, TableQuery query)
     {
-        if (!source.AsksOwner || query.Level != Protection.Strict)
+        bool isStrict = query.Level == Protection.Strict;
+        if (!source.AsksOwner || !(isStrict || source.Project is not null) || query.Weights is null)
         {
             return null;
         }
 
-        var logged = QuestionLog.Read(source.Book).Select(question => question.Text).ToHashSet();
+        var questions = QuestionLog.Read(source.Book);
+        var ofRun = questions.Where(question => question.Run == $"{order.Run}" && question.Text != query.Text);
+        var logged = questions.Select(question => question.Text).Concat(ofRun.Select(question => BySite(question.Text))).ToHashSet();
         var released = Array.FindAll(WeightLog.Read(source), entry => logged.Contains(BySite(entry.Name)));
-        if (!Passes([]))
+        if (isStrict && !Passes([]))
         {
             return "on your rows alone, they could single out a few persons";
         }

@@ -36,6 +36,9 @@ internal sealed class Histogram : IRoundSubject
     /// <summary>Whether the first state has a minimum row count.</summary>
     internal bool IsAudited { get; init; }
 
+    /// <summary>Without a level: the fewest rows of a stored bin; null to keep every bin. The first state does not have it.</summary>
+    internal int? MinRows { get; init; }
+
     /// <summary>Creates the initial state.</summary>
     /// <param name="column">The column's name in every dataset.</param>
     /// <param name="bins">The number of bins: exact with a range, approximate without.</param>
@@ -102,7 +105,13 @@ internal sealed class Histogram : IRoundSubject
             if (isRangeSearch)
             {
                 string[]? summed = IsAudited ? null : sum.PartyIds?.Select(party => party.Value.ToString()).ToArray();
-                return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? 1), RangeParties = summed };
+                return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? MinRows ?? 1), RangeParties = summed };
+            }
+
+            if (MinRows is { } fewest)
+            {
+                var merged = Merged(current, counts, persons, fewest) with { MinRows = fewest };
+                return merged.Counts is [] ? merged with { Edges = [], Counts = [counts[..^1].Sum(), counts[^1]] } : merged;
             }
 
             // For a nearly empty column, the number of sites would show that a single person has a value.
@@ -117,6 +126,8 @@ internal sealed class Histogram : IRoundSubject
         var current = HistogramState.In(state.Content);
         return current.Counts is null or [] ? new SubjectReport() : new SubjectReport { Plot = PlotOf(current, current.Counts) };
     }
+
+    IRoundSubject IRoundSubject.ForLocalRun() => new Histogram { IsAudited = IsAudited };
 
     /// <summary>A warning if one bin hides the distribution, as for a narrow column far from zero or one with a long tail.</summary>
     internal static IEnumerable<Diagnostic> Warnings(HistogramState done)
@@ -225,7 +236,7 @@ internal sealed class Histogram : IRoundSubject
 /// <param name="Counts">Counts of underflow, each bin, overflow and missing values; null until aggregated.</param>
 internal sealed record HistogramState(string Column, int Bins, double[] Edges, long[]? Counts)
 {
-    /// <summary>Level audited: the minimum row count m of a bin. Otherwise null.</summary>
+    /// <summary>The minimum row count m of a bin: at level audited, and without a level once the bins are merged.</summary>
     public int? MinRows { get; init; }
 
     /// <summary>Level audited: the parties of the dry run, once it is over.</summary>

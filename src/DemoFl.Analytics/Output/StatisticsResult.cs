@@ -68,7 +68,8 @@ internal static class StatisticsResult
         if (plan.ExactWord(AnswerPart.WithheldProducts) != 0)
         {
             yield return StudyCodes.CorrelationsWithheld.Of(
-                "Correlations are withheld, because an earlier answer covered nearly the same rows. Ask at level audited."
+                "Correlations are withheld, because an earlier answer covered nearly the same rows, or a site has no complete row. "
+                    + "Ask at level audited."
             );
         }
 
@@ -76,7 +77,8 @@ internal static class StatisticsResult
         {
             yield return StudyCodes.QuantilesNoisy.Of(
                 $"The histograms and quantiles of {string.Join(", ", fields.Select(field => plan.Schema.Fields[field].Name))} come from "
-                    + "noisy counts, because an earlier exact answer may have had other bin edges. For exact ones, ask at level audited."
+                    + "noisy counts, because an earlier exact answer may have had other bin edges or values. "
+                    + "For exact ones, ask at level audited."
             );
         }
     }

@@ -111,7 +111,9 @@ internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least =
         var weights = isGuarded ? StatisticsWeights.OfCorrelations(plan, query.Text, table, rows) : null;
         var compared = query with { Subsets = [rows], Sketches = entry?.Columns, Weights = weights };
         bool canWithhold = plan.Parts.Has(AnswerPart.WithheldProducts);
-        if (canWithhold && (log.Book.RefusalOf(entry!) is not null || !log.Earlier.Admits(compared)))
+
+        // Without a complete row here, a column's total less that of the complete rows would be this site's own.
+        if (canWithhold && (complete is [] || log.Book.RefusalOf(entry!) is not null || !log.Earlier.Admits(compared)))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldProducts].Start));
         }
@@ -121,8 +123,8 @@ internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least =
         }
 
         int[] binned = [.. plan.Numbers.Where(field => plan.Parts.Has(AnswerPart.WithheldBins, field))];
-        var histograms = Array.ConvertAll(binned, HistogramOf);
-        foreach (var (field, _) in binned.Zip(log.Book.Admit(histograms)).Where(admitted => !admitted.Second))
+        bool[] admitted = log.Book.Admit([.. binned.SelectMany(EntriesOf)]);
+        foreach (var (field, _) in binned.Zip(admitted.Chunk(2)).Where(ofField => ofField.Second.Contains(false)))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldBins, field]));
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.Numbers, field]));
@@ -133,10 +135,11 @@ internal sealed class StatisticsParty(Func<OwnerTableSource> source, int least =
         ExactAnswers EntryOf(int[] used) =>
             new(ExactGroup.Of(order), query.MinRows, query.Sketches!.AddRange(table.VersionOfRows(fields, used)));
 
-        ExactBins HistogramOf(int field)
+        ExactBins[] EntriesOf(int field)
         {
             var edges = plan.Open.CellsOf(field).Select(bin => plan.GridOf(field).From(bin.First));
-            return table.BinsOf(field, edges);
+            var bins = table.BinsOf(field, edges);
+            return [bins, bins.InAnyVersionOf(table.NameOf(field))];
         }
     }
 

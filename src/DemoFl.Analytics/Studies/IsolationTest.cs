@@ -9,11 +9,23 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal static class IsolationTest
 {
+    /// <summary>The rows in both of two indicators share the word of their differences, above these bits.</summary>
+    private const int DifferenceBits = 32;
+
+    private const long IsUniquePair = 2;
+
     /// <param name="study">The question.</param>
     /// <param name="design">The columns whose span must isolate no row. A constant is added.</param>
     /// <param name="others">Further columns. They may isolate a row nearly, as an outlier in an outcome does, but not exactly.</param>
     /// <param name="strata">The groups that have intercepts of their own, if any.</param>
-    public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others, SiteStrata? strata = null)
+    /// <param name="crossedApartFrom">The outcome, if no row may be alone in a pair of the other indicators; otherwise null.</param>
+    public static async Task RequireAsync(
+        Study study,
+        RowExpression[] design,
+        IEnumerable<RowExpression> others,
+        SiteStrata? strata = null,
+        RowExpression? crossedApartFrom = null
+    )
     {
         RowExpression[] paired = [.. design.Concat(others).Where(column => !column.Fields.IsEmpty).DistinctBy(column => column.Key)];
         if (!study.IsStrict || paired.Length < 2)
@@ -32,6 +44,8 @@ internal static class IsolationTest
             ([.. design.UnionBy(paired.Where(column => !column.IsIndicator), column => column.Key)], Projection.Exact),
         ];
         spans = [.. spans.DistinctBy(span => span.Columns.Length).Where(span => span.Columns.Length > 1)];
+        var indicators = paired.Where(column => column.IsIndicator && column.Key != crossedApartFrom?.Key);
+        HashSet<string> crossed = crossedApartFrom is null ? [] : [.. indicators.Select(column => column.Key)];
         List<double> flags = [];
         foreach (var chunk in pairs.Chunk((study.Sums.MaxWords - 1) / 2))
         {
@@ -41,7 +55,7 @@ internal static class IsolationTest
                     .. Enumerable
                         .Range(0, local)
                         .Select(_ => Array.Exists(spans, span => IsolatesLocally(rows, span.Columns, span.Limit, strata)) ? 1L : 0),
-                    .. chunk.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows)),
+                    .. chunk.SelectMany(pair => WordsOf(rows, pair.A, pair.B)),
                 ]
             )
             {
@@ -50,7 +64,16 @@ internal static class IsolationTest
             flags.AddRange(await study.Sums.AskAsync(round));
 
             // The local word counts the sites that isolate a row, and the others count the rows in which a pair differs.
-            long Verdict(long count, int word) => count > 0 && (word < local || count < study.MinRows) ? 1 : 0;
+            long Verdict(long sum, int word)
+            {
+                long count = sum & ((1L << DifferenceBits) - 1);
+                if (count > 0 && (word < local || count < study.MinRows))
+                {
+                    return 1;
+                }
+
+                return sum >> DifferenceBits == 1 ? IsUniquePair : 0;
+            }
         }
 
         string person = study.Counts.HasRepeats ? "person" : "row";
@@ -66,6 +89,24 @@ internal static class IsolationTest
                 $"the question's columns single out a {person}, whose values the sums would expose; use fewer of them, or "
                     + "transform one with an outlier"
             );
+        }
+        else if (flags.Contains(IsUniquePair))
+        {
+            await study.Sums.RequireApprovalAsync(
+                $"one {person} alone has a pair of its categories, and the sums could expose their values; merge categories, or use fewer"
+            );
+        }
+
+        long[] WordsOf(StudyRows rows, RowExpression a, RowExpression b)
+        {
+            long[] words = Differences(rows, a, b, study.MinRows);
+            if (crossed.Contains(a.Key) && crossed.Contains(b.Key))
+            {
+                var (inOne, inOther) = (rows.ReaderOf(a), rows.ReaderOf(b));
+                words[0] += (long)rows.CountUnits(row => inOne(row) == 1 && inOther(row) == 1, limit: 2) << DifferenceBits;
+            }
+
+            return words;
         }
     }
 

@@ -86,7 +86,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
             log.Steps.Enter(order, selection.Query, study);
             var own = findings.BySite!.At(study, selection.Rows);
-            own = own with { Objection = own.Objection ?? log.Earlier.ObjectionToOwnFigures(selection.Query) };
+            own = own with { Objection = own.Objection ?? log.Earlier.ObjectionToOwnFigures(order, selection.Query) };
             return new OwnPart(own, log.RecorderOfOwnFigures(order, selection.Query));
         }
     }
@@ -168,6 +168,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             rows.LoggedEdges = () => log.Edges.EdgesFor(entry, study);
             _release.NotePooled(order);
             _summed = (question, selection.Digest);
+        }
+
+        if (!isFirst && question.IsStrict)
+        {
+            AbsentSite.Require(source(), order, study, selection);
         }
 
         if (round.ShowsOwnEstimate)

@@ -16,4 +16,11 @@ internal readonly record struct ExactBins(ulong Column, ulong Edges)
 
         return new ExactBins(columnDigest, edgeDigest);
     }
+
+    /// <summary>
+    /// An entry that conflicts with every other histogram of the column, also once its values have changed. The difference of two
+    /// versions would count the few new or corrected rows in each bin.
+    /// </summary>
+    public ExactBins InAnyVersionOf(string name) =>
+        new(name.Aggregate(1UL, (digest, letter) => Mixing.Of(digest ^ letter)), Mixing.Of(Column ^ Edges));
 }

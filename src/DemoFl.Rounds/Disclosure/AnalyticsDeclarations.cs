@@ -55,8 +55,9 @@ internal static class AnalyticsDeclarations
             ShowsSingleRows = true,
             Title = "Histogram",
             Server = "the exact count of every bin, even of one person",
-            Result = "the same counts",
-            Caveat = "Two histograms can show who was added.",
+            Parties = "the result",
+            Result = "exact counts, with bins below ten rows merged except in a local run",
+            Caveat = "Two histograms can show who was added, and those with other edges the few rows in between.",
         },
         new("histogram-audited", "histogram", Protection.Audited)
         {

@@ -107,6 +107,7 @@ internal sealed class ProjectSites
             var dataset = new PartyDataset(_ => [], () => table, 10, KeepsBook: true)
             {
                 Filter = job.Table?.FilterText,
+                Owner = new(Names[site]) { Consents = _hospitals.Consents?[site] },
                 Plan = StudyPlan.Find(job.Description.Plan) is { } plan ? new PlanOffer(plan, Names[site]) : null,
                 Gate = new() { Project = new ProjectGrant(_terms, () => table.Place, new($"{_run}", "", "", ""), TimeProvider.System) },
             };

@@ -61,6 +61,9 @@ internal sealed class Hospitals
 
     public bool KeepsBooks { get; set; } = true;
 
+    /// <summary>Whether the server runs each task as it does for one user's own data.</summary>
+    public bool IsLocalRun { get; init; }
+
     /// <summary>Whether the owners accept level audited, and so are asked about no filter, reading or finding of the linear test.</summary>
     public bool IsAudited { get; set; }
 
@@ -96,6 +99,7 @@ internal sealed class Hospitals
     {
         var values = ValuesOf(job);
         var made = JobFactory.Make(values);
+        made = IsLocalRun ? made with { Subject = made.Subject!.ForLocalRun() } : made;
         var parties = Rows.Select((_, site) => HandlersOf(SourceOf(site), site)).ToArray();
         var state = stored ?? made.Begin!;
         Seen.Clear();

@@ -9,9 +9,9 @@ public sealed class PrivacyWarningTests : InMemoryFolderTests
     [Theory]
     [InlineData(2, 0)]
     [InlineData(60, 1)]
-    public async Task Histogram_WithoutALevel_WarnsOnceOfSmallBins(int bins, int warnings)
+    public async Task Histogram_WithoutALevelInALocalRun_WarnsOnceOfSmallBins(int bins, int warnings)
     {
-        var result = await new Hospitals(Folder).AskAsync($"histogram column=age range=20,80 bins={bins}");
+        var result = await new Hospitals(Folder) { IsLocalRun = true }.AskAsync($"histogram column=age range=20,80 bins={bins}");
 
         Assert.Equal(warnings, result.Diagnostics.Count);
         Assert.Equal(warnings, result.ToText().AsSpan().Count("no disclosure control"));

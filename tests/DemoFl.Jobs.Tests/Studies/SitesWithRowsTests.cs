@@ -14,7 +14,6 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
     [InlineData(3, "regression formula=y~age level=audited")]
     [InlineData(3, "regression columns=age level=audited")]
     [InlineData(3, "regression formula=y~age k-min=2")]
-    [InlineData(4, "regression columns=age")]
     [InlineData(4, "table-one columns=age")]
     public async Task Ask_OneSiteLacksAColumn_CountsTheOthersAndWarns(int sites, string job)
     {

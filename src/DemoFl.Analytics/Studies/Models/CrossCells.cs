@@ -27,7 +27,7 @@ internal static class CrossCells
     }
 
     /// <summary>The factors and indicators of each pair of terms that has several.</summary>
-    private static IEnumerable<RowExpression[]> CrossedFactors(int[][] terms, RowExpression[] variables)
+    public static IEnumerable<RowExpression[]> CrossedFactors(int[][] terms, RowExpression[] variables)
     {
         foreach (var (index, term) in terms.Index())
         {

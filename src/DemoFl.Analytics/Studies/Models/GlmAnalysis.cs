@@ -69,6 +69,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
 
+    /// <summary>Robust errors sum squared residuals. The other families sum variances, which give a row's further predictors.</summary>
+    public override bool ExposesPairs => IsRobust || (_family != RegressionFamily.Gaussian && Predictors.Skip(2).Any());
+
     /// <summary>Whether the formula has <c>(1 | site)</c>, the only group that reads no column.</summary>
     private bool HasRandomSites => Formula.Groups.Random is { Fields.IsEmpty: true };
 

@@ -96,6 +96,11 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Whether this is a propensity model. Its <see cref="PropensityFit"/> then counts the sites that inform it.</summary>
     public bool IsOfTreatment { get; init; }
 
+    /// <summary>
+    /// Whether the cross product of two indicators has more than the number of rows in both, so that it exposes a row that is alone there.
+    /// </summary>
+    public virtual bool ExposesPairs => false;
+
     /// <summary>The variables apart from the outcome.</summary>
     protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
 
@@ -210,7 +215,7 @@ internal abstract class ModelAnalysis : Analysis
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = outcome.IsIndicator ? [.. design.Columns, outcome] : design.Columns;
         var indicators = design.Variables.SelectMany(DesignMatrix.IndicatorsOf);
-        await IsolationTest.RequireAsync(study, columns, indicators.Append(outcome), Strata);
+        await IsolationTest.RequireAsync(study, columns, indicators.Append(outcome), Strata, ExposesPairs ? outcome : null);
         if (study.IsStrict && Strata is { Factors: not [] })
         {
             // Centring within strata hides a row that is alone in one, but the logged weights have the strata's indicators.

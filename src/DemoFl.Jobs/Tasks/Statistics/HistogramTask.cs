@@ -65,7 +65,7 @@ internal sealed class HistogramTask : QueryTask
 
         if (values.Level() == ProtectionLevel.Strict && values.FirstChanged(TreeKeys.MinRows.Key) is not null)
         {
-            return "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out.";
+            return "min-rows is set, but a histogram takes it only at level audited. Set that level, or leave min-rows out.";
         }
 
         return PrivateQueryJob.Objection(values);
@@ -87,7 +87,8 @@ internal sealed class HistogramTask : QueryTask
         var begin = Histogram.Begin(column, bins, range);
         if (values.Level() != ProtectionLevel.Audited)
         {
-            return JobFactory.Make(values, new Histogram(), begin, Histogram.LongestAnswer, rounds, title);
+            var merging = new Histogram { MinRows = SmallestCount.Usual };
+            return JobFactory.Make(values, merging, begin, Histogram.LongestAnswer, rounds, title);
         }
 
         begin = (HistogramState.In(begin.Content) with { MinRows = values.Get(TreeKeys.MinRows) }).ToState();
@@ -111,8 +112,14 @@ internal sealed class HistogramTask : QueryTask
             Diagnostics = [.. Histogram.Warnings(HistogramState.In(state))],
             Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
         };
-        return HistogramState.In(state).Parties is { } parties
-            ? result.AtLevel(Protection.Audited, parties.Length)
+        var done = HistogramState.In(state);
+        if (done.Parties is { } parties)
+        {
+            return result.AtLevel(Protection.Audited, parties.Length);
+        }
+
+        return done.MinRows is { } fewest
+            ? result.Labelled("none", $"Protection level none: bins below {fewest} rows are merged, and no owner logs the question.")
             : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
     }
 

@@ -1,0 +1,164 @@
+using DemoFl.Consent;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Jobs.Tests.Studies;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Reporting;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Jobs.Tests.Audit;
+
+/// <summary>Ordinary answers that expose a person or a site at level audited, and do not with default settings.</summary>
+public sealed class DifferencingTests : InMemoryFolderTests
+{
+    private const string Audited = " | level=audited";
+    private const string Robust = "regression | formula=y ~ sex + stage | robust=true";
+
+    private const string StageSchema = """
+        {"fields": [
+          {"name": "sex", "type": "string", "categories": ["m", "f"]}, {"name": "stage", "type": "string", "categories": ["II", "I"]},
+          {"name": "age", "type": "integer"}, {"name": "y", "type": "number"}, {"name": "ill", "type": "boolean"}]}
+        """;
+
+    [Fact]
+    public async Task Ask_OneOfFourSitesLacksAColumn_ShowsItsTotalOnlyAfterOneApproval()
+    {
+        const string Complete = "table-one | columns=y | complete=age";
+        var sites = WithoutAgesAtOne(4);
+        double ofAll = TotalOf(await sites.AskAsync($"table-one | columns=y{Audited}"));
+        double ofOthers = TotalOf(await sites.AskAsync(Complete + Audited));
+        Assert.Equal(sites.Rows[1].Sum(row => int.Parse(row.Split(',')[^1], null)), ofAll - ofOthers, 1e-6);
+
+        Assert.Contains("lacks a column", await sites.RefusalAsync("table-one | columns=y,age"), StringComparison.Ordinal);
+        Assert.Contains("lacks a column", await sites.RefusalAsync("regression | columns=age"), StringComparison.Ordinal);
+
+        var approvals = sites.SourceOf(1).Approvals;
+        approvals.Decide(Assert.Single(approvals.All), RequestState.Approved);
+        await sites.AskAsync("table-one | columns=y,age");
+        await sites.AskAsync("regression | formula=y ~ age");
+    }
+
+    [Fact]
+    public async Task Statistics_OneOfSixSitesLacksAColumn_HaveNoSumsOfCompleteRows()
+    {
+        var sites = WithoutAgesAtOne(6);
+
+        Assert.NotNull((await sites.AskAsync($"statistics{Audited}")).Details["correlations"]);
+        Assert.Null((await sites.AskAsync("statistics")).Details["correlations"]);
+    }
+
+    [Fact]
+    public async Task Statistics_TheTableHasGrown_HaveNoSecondExactHistogram()
+    {
+        var sites = new Hospitals(Folder);
+        Assert.True(HasExactBins(await sites.AskAsync("statistics")));
+        Assert.True(HasExactBins(await sites.AskAsync("statistics")));
+
+        sites.Rows[0].AddRange(sites.Rows[1].Take(40));
+        var grown = await sites.AskAsync("statistics");
+
+        Assert.False(HasExactBins(grown));
+        Assert.NotNull(grown.Details["columns"]![0]!["mean"]);
+
+        static bool HasExactBins(TaskResult result) => (bool)result.Details["columns"]![0]!["cells"]![0]!["rows"]!["exact"]!;
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" range=0,1000 bins=100")]
+    public async Task Histogram_WithoutALevel_StoresNoOutliersBin(string range)
+    {
+        var sites = new Hospitals(Folder);
+        sites.Rows[0].Add("777,,cook,f,5");
+
+        var result = await sites.AskAsync($"histogram column=age{range}");
+
+        Assert.Contains(1, sites.Seen[^1].Sum);
+        Assert.DoesNotContain(HistogramState.In(sites.Seen[^1].State.Content).Counts!, count => count is > 0 and < 10);
+        Assert.Equal(451, result.Column("bins", "rows").Sum());
+    }
+
+    [Fact]
+    public async Task Regression_TheOnlyWomanAtAStage_HasHerResidualInTheRobustCovariance()
+    {
+        var sites = WithWomenAtStageOne(1);
+
+        var result = await sites.AskAsync(Robust + Audited);
+
+        var design = CreateMatrix.DenseOfRows(sites.Rows.SelectMany(rows => rows).Select(DesignOf));
+        var products = design.TransposeThisAndMultiply(design);
+        var terms = result.Tables.Single(table => table.Name == "covariance").Columns.Skip(1);
+        var covariance = CreateMatrix.DenseOfColumnArrays(terms.Select(term => result.Column("covariance", term)));
+        double residual = Math.Sqrt((products * covariance * products)[1, 2]);
+        Assert.Equal(97, result.Column("coefficients", "coefficient").Sum() + residual, 1e-6);
+
+        static IEnumerable<double> DesignOf(string row) => [1, row[0] == 'f' ? 1 : 0, row.Split(',')[1] == "I" ? 1 : 0];
+    }
+
+    [Theory]
+    [InlineData(Robust, 1, true)]
+    [InlineData(Robust, 2, false)]
+    [InlineData("regression | formula=ill ~ sex + stage + age", 1, true)]
+    [InlineData("regression | formula=ill ~ sex + stage", 1, false)]
+    [InlineData("regression | formula=y ~ sex + stage + age", 1, false)]
+    public async Task Regression_AUniquePairOfCategories_NeedsAnOwnerIfItsSumsShowHerValues(string question, int women, bool waits)
+    {
+        var sites = WithWomenAtStageOne(women);
+
+        var refusal = await Record.ExceptionAsync(() => sites.AskAsync(question));
+
+        Assert.Equal(waits, refusal?.Message.Contains("alone has a pair", StringComparison.Ordinal) ?? false);
+        Assert.Equal(waits, refusal is not null);
+    }
+
+    [Fact]
+    public async Task BySite_TwoTablesOfAProjectDifferByOnePatient_WithholdsTheSecond()
+    {
+        const string All = "table-one | columns=load | by-site=true";
+        const string Complete = $"{All} | complete=gap";
+        var table = new PlantedTable(seed: 1, oddShare: 1);
+        int site = table.Sites[table.Patient];
+        using var other = TemporaryFolder.InMemory();
+        var unprotected = table.In(other, load: 777);
+        var sites = table.In(Folder, load: 777);
+        unprotected.IsAudited = true;
+        unprotected.Consents = [true, true, true];
+        sites.Consents = [true, true, true];
+        var project = new ProjectSites(Folder, sites, Risk.Medium);
+
+        double ofAll = OwnTotalOf(await unprotected.AskAsync(All + Audited));
+        Assert.Equal(777, ofAll - OwnTotalOf(await unprotected.AskAsync(Complete + Audited)), 1e-6);
+        Assert.Equal(ofAll, OwnTotalOf(await project.AskAsync(All)));
+        Assert.Equal(double.NaN, OwnTotalOf(await project.AskAsync(Complete)));
+
+        double OwnTotalOf(TaskResult result)
+        {
+            var own = result.Tables.Where(found => found.Name == "by-site").SelectMany(found => found.Rows);
+            var figures = own.Where(row => $"{row[0]}" == $"site-{site}" && $"{row[1]}" is "load: n" or "load: mean" && row[2] is double);
+            double[] factors = [.. figures.Select(row => (double)row[2]!)];
+            return factors is [var count, var mean] ? count * mean : double.NaN;
+        }
+    }
+
+    private static double TotalOf(TaskResult table) => table.Column("numbers", "n")[0] * table.Column("numbers", "mean")[0];
+
+    private Hospitals WithoutAgesAtOne(int count)
+    {
+        var sites = new Hospitals(Folder, count);
+        sites.Rows[1] = sites.Rows[1].ConvertAll(row => row[row.IndexOf(',', StringComparison.Ordinal)..]);
+        return sites;
+    }
+
+    /// <summary>Each of the first sites has one woman at stage I, whose y is 97.</summary>
+    private Hospitals WithWomenAtStageOne(int women)
+    {
+        var random = new Random(1);
+        string[] cells = ["m,II", "f,II", "m,I"];
+        return new Hospitals(Folder, StageSchema, [.. Enumerable.Range(0, 3).Select(TableOf)]);
+
+        string[] TableOf(int site) =>
+            ["sex,stage,age,y,ill", .. Enumerable.Range(0, 90).Select(RowOf), .. site < women ? ["f,I,61,97,yes"] : (string[])[]];
+
+        string RowOf(int row) => $"{cells[row % 3]},{random.Next(40, 80)},{random.Next(20, 90)},{(random.Next(2) == 0 ? "yes" : "no")}";
+    }
+}
