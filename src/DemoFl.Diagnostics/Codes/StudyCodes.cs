@@ -125,14 +125,14 @@ internal static class StudyCodes
     public static readonly DiagnosticCode CorrelationsWithheld = new(
         "correlations-withheld",
         Analyst,
-        "Correlations are withheld, because an earlier answer covered nearly the same rows.",
+        "Correlations are withheld, because an earlier answer covered nearly the same rows, or a site has no complete row.",
         "Ask at level `audited`."
     );
 
     public static readonly DiagnosticCode QuantilesNoisy = new(
         "quantiles-noisy",
         Analyst,
-        "Histograms and quantiles come from noisy counts, because an earlier exact answer may have had other bin edges.",
+        "Histograms and quantiles come from noisy counts, because an earlier exact answer may have had other bin edges or values.",
         "Ask at level `audited` for exact ones."
     );
 
@@ -185,7 +185,7 @@ internal static class StudyCodes
     public static readonly DiagnosticCode HistogramBinSmall = new(
         "histogram-bin-small",
         Analyst,
-        "A histogram without disclosure control has a bin with fewer than ten rows.",
+        "A local run's histogram without disclosure control has a bin with fewer than ten rows.",
         "Before you publish it, use fewer bins, level `audited` or an epsilon."
     );
 

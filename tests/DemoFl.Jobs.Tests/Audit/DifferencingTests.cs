@@ -54,7 +54,7 @@ public sealed class DifferencingTests : InMemoryFolderTests
         Assert.True(HasExactBins(await sites.AskAsync("statistics")));
         Assert.True(HasExactBins(await sites.AskAsync("statistics")));
 
-        sites.Rows[0].AddRange(sites.Rows[1].Take(40));
+        sites.Rows.ForEach(rows => rows.AddRange(rows[..40]));
         var grown = await sites.AskAsync("statistics");
 
         Assert.False(HasExactBins(grown));

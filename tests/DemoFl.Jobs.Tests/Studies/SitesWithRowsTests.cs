@@ -14,10 +14,15 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
     [InlineData(3, "regression formula=y~age level=audited")]
     [InlineData(3, "regression columns=age level=audited")]
     [InlineData(3, "regression formula=y~age k-min=2")]
+    [InlineData(4, "regression columns=age")]
     [InlineData(4, "table-one columns=age")]
     public async Task Ask_OneSiteLacksAColumn_CountsTheOthersAndWarns(int sites, string job)
     {
-        var result = await WithoutAgesAtOne(sites).AskAsync(job);
+        // Such owners are not asked whether their site may be absent.
+        var hospitals = WithoutAgesAtOne(sites);
+        hospitals.IsAudited = true;
+
+        var result = await hospitals.AskAsync(job);
 
         Assert.Equal(sites, (int)result.Details["sites"]!);
         Assert.Equal(sites - 1, (long)result.Details["sitesWithRows"]!);
