@@ -34,17 +34,17 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             .. BesideGroups(added, [.. approved, .. weights], minRows),
             .. BesideGroups(earlier, weights, minRows),
         ];
-        return findings.DistinctBy(found => found.Key);
+        return findings.DistinctBy(found => found.Covers[0]);
     }
 
     /// <summary>The persons in whom a group differs from a stage that only a flow counts, if they are fewer than m.</summary>
-    private static IEnumerable<int> BetweenStagesAnd(BitArray group, Filter filter, int minRows)
+    private static IEnumerable<int[]> BetweenStagesAnd(BitArray group, Filter filter, int minRows)
     {
         // If a group of the filter's own rows is close to a stage, the later steps are small, and the flow merges them.
         bool hasOtherPersons = new BitArray(filter.Stages[^1]).Not().And(group).HasAnySet();
         var stages = hasOtherPersons ? filter.Stages[1..^1] : [];
         var differences = stages.Select(stage => FirstIn(new BitArray(stage).Xor(group), minRows));
-        return differences.Where(persons => persons.Length < minRows).SelectMany(persons => persons);
+        return differences.Where(persons => persons.Length < minRows);
     }
 
     private static int[] FirstIn(BitArray persons, int count)
@@ -53,19 +53,26 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         return [.. members.Take(count)];
     }
 
-    private static double[][] GramOf(List<int>[] atoms, BitArray[] sets)
+    private static double[][] GramOf(BitArray[] sets)
     {
-        double[][] gram = Array.ConvertAll(sets, _ => new double[sets.Length]);
-        foreach (var atom in atoms)
+        int[][] words = Array.ConvertAll(sets, set => new int[(set.Length + 31) / 32]);
+        foreach (var (set, own) in sets.Zip(words))
         {
-            double[] memberships = MembershipsOf(atom[0], sets);
-            for (int i = 0; i < sets.Length; i++)
-            {
-                LikelihoodSums.AddTo(gram[i], atom.Count * memberships[i], memberships);
-            }
+            set.CopyTo(own, 0);
         }
 
-        return gram;
+        return Array.ConvertAll(words, one => Array.ConvertAll(words, other => Shared(one, other)));
+
+        static double Shared(int[] one, int[] other)
+        {
+            int count = 0;
+            for (int i = 0; i < one.Length; i++)
+            {
+                count += int.PopCount(one[i] & other[i]);
+            }
+
+            return count;
+        }
     }
 
     private static double[] MembershipsOf(int person, BitArray[] sets) => Array.ConvertAll(sets, set => set[person] ? 1.0 : 0);
@@ -79,8 +86,10 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         }
 
         // At level strict, only the count after the whole filter can be exact.
-        BitArray[] sets = [.. filters.SelectMany(filter => filter.HasFlow ? filter.Stages : filter.Stages[^1..])];
-        return Exposed(sets, minRows).Select(person => FindingOf(person, distinct));
+        var counted = filters.DistinctBy(filter => (filter.Text, filter.HasFlow));
+        var stages = counted.SelectMany(filter => filter.HasFlow ? filter.Stages[1..] : filter.Stages[^1..]);
+        BitArray[] sets = [new BitArray(Persons, true), .. stages];
+        return Exposed(sets, minRows).Select(exposed => FindingOf(exposed.Person, exposed.IsAlone, distinct));
     }
 
     /// <summary>Compares pairs, because the many categories of a plan give every person of a small site a high leverage.</summary>
@@ -98,49 +107,67 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             cancellation.ThrowIfCancellationRequested();
             foreach (var filter in distinct)
             {
-                foreach (int person in BetweenStagesAnd(group, filter, minRows))
+                var differences = BetweenStagesAnd(group, filter, minRows);
+                foreach (var found in differences.SelectMany(few => few.Select(person => FindingOf(person, few is [_], [filter]))))
                 {
-                    yield return FindingOf(person, [filter]);
+                    yield return found;
                 }
             }
         }
     }
 
-    private DisclosureFinding FindingOf(int person, Filter[] filters)
+    private DisclosureFinding FindingOf(int person, bool isAlone, Filter[] filters)
     {
         string[] sources = [.. filters.Select(filter => filter.Source)];
         string[] columns = [.. filters.SelectMany(filter => filter.Columns).Distinct()];
         int row = table.ByPerson is null ? person : Array.IndexOf(table.ByPerson.PersonOf, person);
-        return new(FindingKind.CloseFlows, sources, columns, Persons: 1) { Rows = [row], Key = DisclosureKeys.CloseFlows(row) };
+        return new(FindingKind.CloseFlows, sources, columns, Persons: 1)
+        {
+            Rows = [row],
+            Key = DisclosureKeys.CloseFlows(row),
+            Covers = [DisclosureKeys.Counted(row, isAlone, filters[0].Digest)],
+        };
     }
 
     /// <summary>The persons whose leverage in these sets is that of a group of fewer than m.</summary>
-    private IEnumerable<int> Exposed(BitArray[] sets, int minRows)
+    private IEnumerable<(int Person, bool IsAlone)> Exposed(BitArray[] sets, int minRows)
     {
         var atoms = AtomsOf(sets);
-        var projection = new Projection(GramOf(atoms, sets));
+        var projection = new Projection(GramOf(sets));
         double limit = 1 / (minRows - 0.5);
         var small = atoms.Where(atom => atom.Count < minRows);
-        return small.Where(atom => projection.LeverageOf(MembershipsOf(atom[0], sets)) > limit).SelectMany(atom => atom);
+        return from atom in small
+            let leverage = projection.LeverageOf(MembershipsOf(atom[0], sets))
+            where leverage > limit
+            from person in atom
+            select (person, leverage >= Projection.MaxLeverage);
     }
 
     /// <summary>The groups of persons that no set divides.</summary>
     private List<int>[] AtomsOf(BitArray[] sets)
     {
-        List<int>[] atoms =
-            Persons == 0
-                ? []
-                :
-                [
-                    [.. Enumerable.Range(0, Persons)],
-                ];
+        int[] atomOf = new int[Persons];
+        int atoms = 1;
         foreach (var set in sets)
         {
             cancellation.ThrowIfCancellationRequested();
-            atoms = [.. atoms.SelectMany(atom => atom.GroupBy(set.Get, (_, persons) => persons.ToList()))];
+
+            // Each atom has two halves, which are numbered from 1 as they are met.
+            int[] halves = new int[2 * atoms];
+            atoms = 0;
+            for (int person = 0; person < atomOf.Length; person++)
+            {
+                ref int half = ref halves[(2 * atomOf[person]) + (set[person] ? 1 : 0)];
+                if (half == 0)
+                {
+                    half = ++atoms;
+                }
+
+                atomOf[person] = half - 1;
+            }
         }
 
-        return atoms;
+        return [.. Enumerable.Range(0, Persons).GroupBy(person => atomOf[person], (_, persons) => persons.ToList())];
     }
 
     private Filter FilterOf((string Name, Study Study) asked)
@@ -191,7 +218,8 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         string[] columns = [.. FieldsOf(steps).Select(read.NameOf)];
         var keys = steps.SelectMany(step => step.Conditions).Select(condition => condition.Key);
         BitArray[] stages = [.. FilterSteps.Remaining(steps, read).Select(PersonsOf)];
-        return new Filter(source, string.Join('\n', keys.Concat(columns)), columns, stages);
+        ulong digest = FieldsOf(steps).Aggregate(0UL, (sum, field) => sum + read.DigestOf(field));
+        return new Filter(source, string.Join('\n', keys.Concat(columns)), columns, stages, digest);
     }
 
     private BitArray PersonsOf(int[] rows)
@@ -209,7 +237,8 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
     /// <param name="Text">Equal for the same conditions on the same columns in the same order.</param>
     /// <param name="Columns">The columns that it reads.</param>
     /// <param name="Stages">All persons, and those who remain after each step.</param>
-    private sealed record Filter(string Source, string Text, string[] Columns, BitArray[] Stages)
+    /// <param name="Digest">Changes with the values of its columns.</param>
+    private sealed record Filter(string Source, string Text, string[] Columns, BitArray[] Stages, ulong Digest)
     {
         /// <summary>Whether the counts of all its stages are exact. At level strict they have noise.</summary>
         public bool HasFlow { get; init; } = true;

@@ -7,7 +7,14 @@ namespace DemoFl.Analytics.Disclosure;
 /// <param name="Questions">The indices of questions whose answers suffice.</param>
 /// <param name="Row">The first row of the one person whose values follow; null for a sum over a few.</param>
 /// <param name="Rows">The number of persons.</param>
-internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1);
+internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1)
+{
+    /// <summary>The first row of each of those few, if <see cref="GroupDifferences"/> has found them.</summary>
+    public int[] Members { get; init; } = [];
+
+    /// <summary>The keys of the pairs of groups that differ in them.</summary>
+    public ulong[] Pairs { get; init; } = [];
+}
 
 /// <summary>
 /// Finds what new questions reveal about single rows, together with earlier ones. For each column, it puts all weight vectors that are
@@ -27,7 +34,7 @@ internal sealed class LinearTest
     private readonly int _firstNew;
     private readonly double[][] _gram;
 
-    /// <summary>The rows that all vectors together isolate. Those of one column can isolate no other.</summary>
+    /// <summary>The rows that all vectors together may isolate. Those of one column can isolate no other.</summary>
     private readonly (int Row, double[][] Values)[] _candidates;
 
     private readonly Dictionary<string, Projection> _projections = [];
@@ -35,19 +42,24 @@ internal sealed class LinearTest
     /// <param name="vectors">The vectors of the earlier questions, then of the new ones; at most <see cref="MaxVectors"/>.</param>
     /// <param name="firstNew">The index of the first new question.</param>
     /// <param name="persons">The table's rows by person; null if each row is a different person.</param>
+    /// <param name="recent">The spans of the dataset's last test; null to compute everything.</param>
     /// <param name="cancellation">Ends the passes over the rows.</param>
-    public LinearTest(WeightVectors vectors, int firstNew, PersonRows? persons, CancellationToken cancellation)
+    public LinearTest(WeightVectors vectors, int firstNew, PersonRows? persons, RecentSpans? recent, CancellationToken cancellation)
     {
-        var matrix = vectors.ToMatrix(cancellation);
+        int[] all = [.. Enumerable.Range(0, vectors.Count)];
+        var span = recent?.Of(vectors, vectors.OfQuestionsBefore(firstNew), cancellation) ?? VectorSpan.Of(vectors, all, [], cancellation);
+        var suspects = span.Suspects(persons?.PersonOf);
         _vectors = vectors;
         _firstNew = firstNew;
-        _gram = matrix.Gram();
+        _gram = span.GramOf(vectors);
         _persons = persons;
-        _candidates = [.. matrix.IsolatedBy(new Projection(_gram), persons?.PersonOf)];
+        _candidates = suspects.Count == 0 ? [] : [.. vectors.ToMatrix(all, cancellation).RowsOf(suspects, persons?.PersonOf)];
     }
 
     /// <summary>The word for what its findings count.</summary>
     public string Unit => _persons is null ? "rows" : "persons";
+
+    public GroupDifferences Differences => new(_vectors, _firstNew, _persons);
 
     /// <summary>The uses of each column that a new question reads.</summary>
     private IEnumerable<WeightUse[]> Columns
