@@ -54,6 +54,9 @@ internal sealed class DisclosurePreview
             }
         );
 
+    private IEnumerable<UniquePairs> PairsOfCategories =>
+        _questions.Select(question => new UniquePairs(question.Name, question.Study, () => RowsOf(question.Study)));
+
     public static int CountPersons(OwnerTable table, IEnumerable<int> rows) =>
         rows.DistinctBy(row => table.ByPerson?.PersonOf[row] ?? row).Count();
 
@@ -83,6 +86,8 @@ internal sealed class DisclosurePreview
             ),
             .. CloseCohorts(),
             .. _questions.SelectMany(question => CurveFindings.Of(question.Name, question.Study, _table, _source)),
+            .. _questions.SelectMany(question => AbsentSite.FindingsOf(question.Name, question.Study, RowsOf(question.Study))),
+            .. PairsOfCategories.SelectMany(pairs => pairs.Find()),
             .. FittedModels(),
         ];
     }
@@ -98,7 +103,13 @@ internal sealed class DisclosurePreview
     {
         var log = new WeightLog(_source, _book) { ReadsAllColumns = true };
         var (test, _) = log.Test(WeightLog.Read(_source), Asked, _table, _cancellation);
-        return test?.Differences.Count(pairs, MinRows) ?? new long[pairs.Length];
+        long[] counts = test?.Differences.Count(pairs, MinRows) ?? new long[pairs.Length];
+        foreach (var ofQuestion in PairsOfCategories)
+        {
+            ofQuestion.AddTo(counts, pairs, MinRows);
+        }
+
+        return counts;
     }
 
     private DisclosureFinding[] LinearAfter(WeightLog log, QuestionWeights[] earlier) =>

@@ -111,6 +111,46 @@ public sealed class DifferencingTests : InMemoryFolderTests
         Assert.Equal(waits, refusal is not null);
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public async Task Regression_InAProject_AsksTheOwnerOfAUniquePairOnce(int women, int decisions)
+    {
+        var project = ProjectOn(WithWomenAtStageOne(women));
+
+        await project.AskAsync(Robust);
+        await project.AskAsync("regression | formula=y ~ stage + sex | robust=true");
+
+        Assert.Equal(decisions, project.Approved.Count);
+        Assert.All(project.Approved, approved => Assert.Equal(0, approved.Site));
+    }
+
+    [Theory]
+    [InlineData("complete=age")]
+    [InlineData("where=sex == 'm'")]
+    public async Task Ask_InAProjectWithoutOneSitesRows_AsksItsOwnerOnce(string selection)
+    {
+        var sites = WithoutAgesAtOne(3);
+        sites.Rows[1].RemoveAll(row => row.Contains(",m,", StringComparison.Ordinal));
+        var project = ProjectOn(sites);
+
+        await project.AskAsync($"table-one | columns=y | {selection}");
+        await project.AskAsync($"table-one | columns=job | {selection}");
+
+        var (site, request) = Assert.Single(project.Approved);
+        Assert.Equal(1, site);
+        Assert.Contains("has none of your rows", request.Summary!.Worst.Text, StringComparison.Ordinal);
+    }
+
+    /// <summary>Outside a project, this is the auditor's admitted gap.</summary>
+    [Fact]
+    public async Task Ask_InAProjectAPatientIsAloneInACategoryAtTheirSite_ReadsNobody()
+    {
+        var auditor = new Auditor(new PlantedTable(seed: 1, oddShare: 1)) { ProjectRisk = Risk.Low };
+
+        Assert.Equal(Finding.Nothing, await auditor.RunAsync(new("table", ["rural"]), new("table", ["urban"])));
+    }
+
     [Fact]
     public async Task BySite_TwoTablesOfAProjectDifferByOnePatient_WithholdsTheSecond()
     {
@@ -141,6 +181,9 @@ public sealed class DifferencingTests : InMemoryFolderTests
     }
 
     private static double TotalOf(TaskResult table) => table.Column("numbers", "n")[0] * table.Column("numbers", "mean")[0];
+
+    private ProjectSites ProjectOn(Hospitals sites) =>
+        new(Folder, sites, Risk.Low, $"schema={Folder["schema.json"]}") { Approves = _ => true };
 
     private Hospitals WithoutAgesAtOne(int count)
     {

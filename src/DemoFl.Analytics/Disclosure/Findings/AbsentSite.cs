@@ -29,7 +29,7 @@ internal static class AbsentSite
         }
 
         string key = $"Your site has no rows because of {string.Join(", ", causes)}.";
-        return [new DisclosureFinding(FindingKind.SiteTotals, [$"'{name}'"], causes) { Key = key }];
+        return [new DisclosureFinding(FindingKind.AbsentSite, [$"'{name}'"], causes) { Key = key, Covers = [key] }];
     }
 
     /// <summary>

@@ -36,6 +36,9 @@ internal enum FindingKind
     CombinedColumns,
     SiteTotals,
 
+    /// <summary>A question has none of the site's rows, because of a column that it lacks or in which all its rows are alike.</summary>
+    AbsentSite,
+
     /// <summary>The sites differ from those of an earlier job by a few.</summary>
     ChangedSites,
 

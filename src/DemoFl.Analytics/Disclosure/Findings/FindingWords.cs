@@ -23,7 +23,9 @@ internal static class FindingWords
     /// <summary>The value of <see cref="Ask.PassesAt"/>. A set of sites that could isolate one always needs the owner.</summary>
     public static Risk? RiskUnasked(DisclosureFinding[] findings)
     {
-        bool isolatesSite = findings.Any(found => found.Kind is FindingKind.ChangedSites or FindingKind.SiteTotals);
+        bool isolatesSite = findings.Any(found =>
+            found.Kind is FindingKind.ChangedSites or FindingKind.SiteTotals or FindingKind.AbsentSite
+        );
         return isolatesSite ? null : (Worst(findings) ?? None).Risk;
     }
 
@@ -148,6 +150,7 @@ internal static class FindingWords
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",
                 "Approve if those totals may be known, or deny and ask for the same sites in every question."
             ),
+            FindingKind.AbsentSite => AbsentSite.Describe(columns),
             FindingKind.ChangedSites => RequestRatings.OfChangedSites("The sites differ from an earlier job's."),
             FindingKind.OwnGroup => new(
                 Risk.Medium,
