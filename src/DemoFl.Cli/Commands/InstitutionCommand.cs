@@ -92,11 +92,6 @@ internal sealed class InstitutionCommand
         string name = parsed.GetValue(_name)!;
         var (address, port) = PlaceOf(parsed, peers, name);
         var stay = DurationText.TryParse(parsed.GetValue(_stay)!, out var time) ? time : throw new CliException($"--stay {parsed.GetValue(_stay)} is not a time, such as 30s or 10m.");
-        if (!parsed.GetValue(_httpTrusted))
-        {
-            DiagnosticSink.Report(HostWarnings.OfInstitutionConsole(address, parsed.GetValue(_httpPort)));
-        }
-
         SharedLogs.Watch();
         if (LedgerAmong(peers, parsed) is { } ledger)
         {
@@ -122,6 +117,11 @@ internal sealed class InstitutionCommand
         using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
         using var datasets = new DatasetCatalog(_data.Read(parsed), owner, [name]);
         await datasets.OpenAsync(isForOneJob: true, logging, stop.Token);
+        if (job.Rules.Noise is { Unit: not PrivacyUnit.Owner })
+        {
+            RequireRowGuarantee(_data.Read(parsed).SourceFor(owner), stop.Token);
+        }
+
         var (rules, record, books) = owner.Open(name);
         var settings = new InstitutionSettings
         {
@@ -131,6 +131,7 @@ internal sealed class InstitutionCommand
             Stays = parsed.GetValue(_json) ? null : CommandContext.Current.Output.WriteLine,
             SealedModels = (owner.ModelsOf(name), path => CommandContext.Current.Error.WriteLine($"Saved the model as {path}")),
             Policy = owner.Applied(new NodePolicy(parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin))),
+            IsHttpTrusted = parsed.GetValue(_httpTrusted),
             Farewell = stay, BeginsWithMajority = parsed.GetValue(_beginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
@@ -232,6 +233,11 @@ internal sealed class InstitutionCommand
         var wanted = LedgerJob.TermsOf(LedgerRun.WithStep(job, folder), data.Train, holders);
         var terms = EarlierRuns.TermsFor(LedgerRun.LedgerIn(folder), job, wanted);
         var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
+        if (hasData && !LedgerRun.LedgerIn(folder).Exists)
+        {
+            RequireStatedPrivacy(job, peers);
+        }
+
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(_keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(_exitWithInput));
@@ -245,6 +251,10 @@ internal sealed class InstitutionCommand
             // Without noise nothing is charged, so the disclosure log is not opened.
             var spending = new LedgerKeys(job).Cost is null ? null : source.SpendingOf(0, owner.Budget);
             gate = new AnswerGate(rules, record, spending);
+            if (new LedgerKeys(job).Cost is not null)
+            {
+                RequireRowGuarantee(source, stop.Token);
+            }
         }
 
         return await new LedgerInstitution
@@ -252,6 +262,43 @@ internal sealed class InstitutionCommand
             Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(_httpPort)),
             Proxy = parsed.GetValue(_proxy)!, Folder = folder, Farewell = stay, Terms = terms, Stop = criterion,
         }.RunAsync(CommandContext.Current.Output, parsed.GetValue(_json), parsed.GetValue(_level), stop.Token);
+    }
+
+    /// <summary>Refuses a new ledger whose gradients would be less private than its job suggests.</summary>
+    private static void RequireStatedPrivacy(JobValues job, PeerList peers)
+    {
+        if (LedgerWarnings.OfExactGradients(job).Any() && peers.Members.Any(peer => !peer.Address.IsLoopback))
+        {
+            throw new CliException(
+                "This ledger has no noise, so institutions on other machines would see exact gradients, which can reveal rows. "
+                    + "Set epsilon to add noise, or set it to 0 to accept that."
+            );
+        }
+
+        if (job.HasSchema && new LedgerKeys(job).Cost is not null)
+        {
+            JobFactory.RequirePublicBounds(Tables.OpenQuestions.WarningsForModel(job.ReadSchema(job.Schema), hasEpsilon: true));
+        }
+    }
+
+    /// <summary>Refuses an epsilon per row for persons with several rows, until the owner has approved that.</summary>
+    private static void RequireRowGuarantee(DataSource? data, CancellationToken cancellation)
+    {
+        if (data is not { IsTable: true, Place: { } table } || RowGuarantee.AskFor(data.Spec, data.BookOf(0), cancellation) is not { } ask)
+        {
+            return;
+        }
+
+        // The owner's commands find a table's requests by its log.
+        OwnerBook.Open(data.BookOf(0));
+        var section = new Section(ConsentPlace.OfDataset(Path.GetFullPath(table), data.BookOf(0)), ask);
+        if (Gate.Silent.Decide([section]).Blocking is not null)
+        {
+            throw new CliException(
+                $"An epsilon protects a row, and some persons have several rows in {table}. "
+                    + $"Offer one row for each person, or accept that with `demofl approve {ask.Id} --table {table} --state {data.State}`."
+            );
+        }
     }
 
     /// <summary>The job with what a federation without a server has by itself.</summary>
