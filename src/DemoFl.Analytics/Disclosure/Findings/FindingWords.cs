@@ -155,7 +155,7 @@ internal static class FindingWords
             FindingKind.OwnGroup => new(
                 Risk.Medium,
                 "A question compares groups across sites. If only your site has a group, as with external controls, its figures are "
-                    + "your site's own. A curve shows single events.",
+                    + "your site's own. An exact curve shows single events.",
                 "Approve if you would publish your site's own figures. Otherwise deny."
             ),
             FindingKind.ExactCurves => new(
