@@ -113,7 +113,7 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var counts = new ExitCounts(study, any, by, grid);
-        var pooled = Question.PoolsSteps ? await new PooledCurves(study, outcomes, by, grid).AskAsync(_times, ratios) : null;
+        var pooled = Question.PoolsSteps ? await new PooledCurves(study, outcomes, by, grid).RunAsync(_times, ratios) : null;
         var curves = pooled?.Longest ?? await UnpooledCurvesAsync();
         bool isTruncated = pooled?.IsTruncated ?? (!study.IsStrict && curves.Any(curve => OutlastsGrid(curve.Points[^1])));
         WarnOfShortCurves(study, curves, isTruncated ? grid : null, by, causes);

@@ -28,7 +28,7 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
 
     /// <param name="chosen">The times to prefer as edges.</param>
     /// <param name="ratios">The hazard ratios to fit on the whole grid, or null.</param>
-    public async Task<PooledEstimates> AskAsync(double[] chosen, CurveHazardRatio? ratios)
+    public async Task<PooledEstimates> RunAsync(double[] chosen, CurveHazardRatio? ratios)
     {
         var (steps, logged) = await ChooseAsync(chosen);
         double[] times = Array.ConvertAll(steps.Edges, edge => grid.Edges[edge]);
