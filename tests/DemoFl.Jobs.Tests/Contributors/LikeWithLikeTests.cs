@@ -59,7 +59,7 @@ public sealed class LikeWithLikeTests
     [Fact]
     public async Task Run_LosesItsEasiestSite_DoesNotStopForThatAndCountsTheJobsRounds()
     {
-        string[] keys = ["patience=1", "evaluate-every=1", "stop-loss=0.001"];
+        string[] keys = ["patience=1", "evaluate-every=1", "stop-loss=0.001", "on-party-lost=continue"];
         var report = await RunAsync(4, site => site == 0 ? new Site(0) { FailsFrom = 4 } : new Site(100), keys);
 
         Assert.Equal(Rounds, report.Rounds.Count);
@@ -100,7 +100,7 @@ public sealed class LikeWithLikeTests
     [Fact]
     public async Task Run_ASiteTrainsButCannotValidate_IsDroppedOnlyFromTheEvaluation()
     {
-        var report = await RunAsync(4, site => new Site(0) { HasValidationData = site < 3 });
+        var report = await RunAsync(4, site => new Site(0) { HasValidationData = site < 3 }, "on-party-lost=continue");
 
         string warning = Assert.Single(report.Warnings);
         Assert.Contains($"dropped from round {Rounds}:", warning, StringComparison.Ordinal);
