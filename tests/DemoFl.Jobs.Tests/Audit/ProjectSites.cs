@@ -163,6 +163,7 @@ internal sealed class ProjectSites
             var dataset = new PartyDataset(_ => [], () => table, 10, KeepsBook: true)
             {
                 Filter = job.Table?.FilterText,
+                Owner = new(Names[site]) { Consents = _hospitals.Consents?[site] },
                 Plan = planned is null ? null : new PlanOffer(planned, Names[site]) { NeedsApproval = site == 0 || !MirrorsFirstSite },
                 Gate = new() { Project = new ProjectGrant(_terms, () => table.Place, new($"{_run}", "", "", ""), TimeProvider.System) },
             };
