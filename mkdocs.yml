@@ -119,6 +119,7 @@ nav:
       - develop/studies.md
       - develop/sites.md
       - develop/disclosure.md
+      - develop/training-findings.md
       - develop/consent.md
       - develop/projects.md
       - develop/learning.md

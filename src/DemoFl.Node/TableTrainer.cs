@@ -89,6 +89,8 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
         _table = new LoadedTable(trainer, terms, auxiliary)
         {
             Sites = sites,
+            Rare = CreateRareCheck(job, rows, level),
+            LayerLength = job.Table is { IsAgreed: true } ? PreparationLayer.LengthFor(rows.Train.Input.Length) : 0,
             TrainsWithAll = !job.SamplesParties,
             HasSeenHeldOutRows = rows.HasSeenTest,
         };
@@ -102,6 +104,7 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
     {
         var table = Loaded;
         table.Sites?.AdmitTraining(spec, table.TrainsWithAll);
+        table.Rare?.Require(spec.Details?.ClassPersons ?? default, spec.Participants.Length, parameters.Span[..table.LayerLength]);
         return table.Trainer.TrainAsync(parameters, spec, cancellation);
     }
 
@@ -128,6 +131,21 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
         bool isAudited = level == ProtectionLevel.Audited;
         var logOfJob = () => log.ForJob(Source()) with { IsAudited = isAudited };
         return new FitSites(logOfJob, job.Table.ColumnNames, job.KMin);
+    }
+
+    private RarePersons? CreateRareCheck(JobTerms job, TrainTest rows, ProtectionLevel level)
+    {
+        if (job is not { Noise: null, Table: { } task } || Log is not { } log || Source is null)
+        {
+            return null;
+        }
+
+        var source = log.ForJob(Source()) with { IsAudited = level == ProtectionLevel.Audited };
+        return new RarePersons(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, MinRows)
+        {
+            Inputs = rows.Train,
+            HeldOut = TargetCensus.TargetsOf(rows.Test),
+        };
     }
 
     /// <summary>Reads the rows. For a job without noise, the disclosure log must admit its reading of the columns.</summary>
@@ -223,6 +241,12 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
     {
         /// <summary>Checks each round's sites against the disclosure log; null with noise, without leaders or without a log.</summary>
         public required FitSites? Sites { get; init; }
+
+        /// <summary>Finds the persons whom the model would show; null with noise, without a log or without named columns.</summary>
+        public required RarePersons? Rare { get; init; }
+
+        /// <summary>The length of the model's <see cref="PreparationLayer"/>; 0 if it has none.</summary>
+        public required int LayerLength { get; init; }
 
         /// <summary>Whether every training round has all of the job's sites, and not a sample.</summary>
         public required bool TrainsWithAll { get; init; }

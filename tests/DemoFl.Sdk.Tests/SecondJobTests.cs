@@ -154,7 +154,7 @@ public sealed class SecondJobTests : FolderTests
         using var nodes = await StartAsync(service, log, name => Party.FromTable(name, TableOf(name)));
         var before = await RunAsync(service, TableJob("sgd"), Three);
         await File.AppendAllTextAsync(Folder["bob.csv"], "1.5,99.5\n");
-        var after = await RunAsync(service, TableJob("sgd"), Three);
+        var after = await ApprovedAsync(service, TableJob("sgd"), Three, owners: 1);
 
         Assert.Empty(await SeenRowsAsync(after));
         Assert.DoesNotContain("bob", $"{Assert.Single(await SeenRowsAsync(before))}", StringComparison.Ordinal);

@@ -45,6 +45,13 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         Require(new Worded(section, pending, $"{rule}. Its owner has denied that"));
     }
 
+    /// <summary>The same for a finding that only the owner may know.</summary>
+    public void AwaitFurther(Ask ask)
+    {
+        var section = SectionOf(ask) with { IsAwaited = Gate.Job is { Number: > 0 }, Cause = "" };
+        Require(new Worded(section, $"the job needs a further approval; {ask.HowToApprove}", "its owner has denied the job"));
+    }
+
     /// <summary>Requires a further approval of a job, for a reason that only the owner may know.</summary>
     /// <param name="ask">The ask.</param>
     /// <param name="isOutdated">See <see cref="Section.IsOutdated"/>.</param>

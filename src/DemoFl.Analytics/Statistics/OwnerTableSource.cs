@@ -21,6 +21,9 @@ internal sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnly
     /// <summary>Whether trees may read it with this row filter, or with none for null.</summary>
     internal Func<string?, bool> AdmitsFilter { get; init; } = _ => true;
 
+    /// <summary>Whether the owner has accepted that the job's rows are nearly those of an earlier model. It may ask her.</summary>
+    internal Func<bool> AcceptsCloseRows { get; init; } = () => false;
+
     /// <summary>Decides on the job's asks, and knows its author and its project.</summary>
     internal Gate Gate { get; init; } = Gate.Silent;
 

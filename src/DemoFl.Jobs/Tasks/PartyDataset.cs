@@ -49,6 +49,9 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }
 
+    /// <inheritdoc cref="OwnerTableSource.AcceptsCloseRows"/>
+    public Func<bool> AcceptsCloseRows { get; init; } = () => false;
+
     /// <summary>The study plan that the job announced; null for none.</summary>
     public PlanOffer? Plan { get; init; }
 
@@ -102,5 +105,10 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
         };
 
     /// <summary>The table for trees, whose rounds must use the announced filter.</summary>
-    public OwnerTableSource FilteredSource() => LoggedSource() with { AdmitsFilter = filter => filter == Filter };
+    public OwnerTableSource FilteredSource() =>
+        LoggedSource() with
+        {
+            AdmitsFilter = filter => filter == Filter,
+            AcceptsCloseRows = AcceptsCloseRows,
+        };
 }

@@ -14,4 +14,5 @@ namespace DemoFl.Privacy;
 [JsonSerializable(typeof(LoggedQuestion))]
 [JsonSerializable(typeof(OwnValidation))]
 [JsonSerializable(typeof(ProjectUse[]))]
+[JsonSerializable(typeof(TrainedRows))]
 internal sealed partial class QuestionLogJson : JsonSerializerContext;

@@ -94,7 +94,7 @@ internal abstract record CoordinatorInput
     /// <summary>The named sites that have not come within <see cref="CoordinatorRules.SettleAfter"/>. It replaces the last list.</summary>
     internal sealed record SitesAway(ValueList<string> Names) : CoordinatorInput;
 
-    /// <summary>Whether a site's code waits for its scheduler. While one does, the absence of parties is not timed.</summary>
+    /// <summary>Whether a site waits for its scheduler, or a party for its owner. Then the absence of parties is not timed.</summary>
     internal sealed record SiteQueued(bool IsQueued) : CoordinatorInput;
 
     /// <summary>The next step of a run that awaits it. Ignored unless <see cref="CoordinatorMachine.AwaitsQuestion"/> holds.</summary>

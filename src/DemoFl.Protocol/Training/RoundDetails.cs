@@ -40,6 +40,10 @@ internal sealed record RoundDetails(RoundPurpose Purpose, int Index, int Rounds,
     /// <summary>The count of contributors; null for none. It is not signed.</summary>
     public ContributorCount? Contributors { get; init; }
 
+    /// <summary>The persons of each class at all parties, rounded down; empty unless a table's preparation has counted them.</summary>
+    /// <remarks>They are the server's word, and are not signed.</remarks>
+    public ValueList<int> ClassPersons { get; init; }
+
     /// <summary>Counts and metrics, then either wide tensors, overflows and magnitudes, or each tensor's clipped values.</summary>
     internal int LaneCount =>
         FixedLanes

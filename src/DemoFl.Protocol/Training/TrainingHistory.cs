@@ -73,6 +73,9 @@ internal sealed record TrainingHistory(bool IsExact)
     /// <summary>The examples of those metrics.</summary>
     public ulong RankedExamples { get; init; }
 
+    /// <inheritdoc cref="RoundDetails.ClassPersons"/>
+    public ValueList<int> ClassPersons { get; init; }
+
     /// <summary>The history of a run that has stored none. If it has commits, they were clipped, and it stays so.</summary>
     public static TrainingHistory Initial(CoordinatorRules rules, int committedRounds) =>
         new(committedRounds == 0 && rules.Options is { IsExact: true })

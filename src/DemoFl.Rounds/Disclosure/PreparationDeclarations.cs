@@ -21,7 +21,8 @@ internal static class PreparationDeclarations
             Server =
                 "each column's count, mean and standard deviation over the sites with enough values, noisy after small changes; the number "
                 + "of such sites; noisy counts of the other values by magnitude; and each category's noisy count, whether any one site "
-                + "has enough persons in it, and whether its column has missing values; and about the highest min-rows of the owners",
+                + "has enough persons in it, and whether its column has missing values; the number of persons in each class of the "
+                + "target; and about the highest min-rows of the owners",
             Result = "the means and standard deviations, and which categories are rare or empty",
             Caveat = "An extreme outlier shows in them.",
             Standardizes = true,

@@ -26,12 +26,13 @@ internal static class TreeDeclarations
             Title = "Boosted trees",
             Server =
                 "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
-                + "counts, or its rough histogram, sum and sum of squares; the number of persons; "
+                + "counts, or its rough histogram, sum and sum of squares; the number of persons, also in each class; "
                 + "the row count, gradient sum and Hessian sum of every bin and tree node; "
                 + "and, of the held-out rows, the number, the total loss and error, the target's mean and variance, a histogram of the "
                 + "final predictions without classes, and each class's count and rank sum",
             Parties =
-                "each column's occupied and crowded ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
+                "each column's occupied and crowded ranges, bin edges, splits, leaf values, rounded sizes of classes and leaves, "
+                + "validation metrics, "
                 + "and bins of predictions with at least min-rows held-out rows",
             Result = "splits and leaf values",
             Caveat =

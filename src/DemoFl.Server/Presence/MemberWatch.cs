@@ -29,6 +29,9 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     /// <summary>The sites that were seen to await approval, and have been in no round since. An approval ends the hold itself.</summary>
     private readonly ConcurrentDictionary<string, bool> _awaitedApproval = new();
 
+    /// <summary>The sites that have been in one of the run's rounds in this turn.</summary>
+    private readonly ConcurrentDictionary<string, bool> _parties = new();
+
     public SiteObstacles? Obstacles { get; init; }
 
     /// <summary>Whether the run had begun before this coordinator took it up.</summary>
@@ -69,6 +72,12 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
     /// <summary>Whether the job begins only once every member has joined.</summary>
     public bool NeedsAll => !HasCommitted && (job.Description.Demand == SiteDemand.All || NeedsRoster);
+
+    /// <summary>Whether a party has left the run until its owner has decided on a finding.</summary>
+    private bool AwaitsOwner =>
+        Holds.Any(hold =>
+            hold.Value.Kind == HoldKind.Approval && (_parties.ContainsKey(hold.Key) || job.Submission.PreviousSites.Contains(hold.Key))
+        );
 
     private bool NeedsRoster => job.Description is { Demand: SiteDemand.Listed, Sites: [] } && settings.Trust is RosterTrust;
 
@@ -111,14 +120,16 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         var patience = AwaitsReturn ? ReturnPatience : Patience;
         string[] reported = [];
         bool wasQueued = false;
+        bool wasUntimed = false;
         bool expectsSites = NeedsAll || WaitsBriefly || AwaitsReturn;
-        while ((expectsSites || job.Description.Code is not null) && !cancellation.IsCancellationRequested)
+        while ((expectsSites || job.Description.Code is not null || job.Submission.Number > 0) && !cancellation.IsCancellationRequested)
         {
             var change = presence.Change;
             bool isQueued = Holds.Any(hold => hold.Value.Queued);
-            if (isQueued != wasQueued)
+            if ((isQueued || AwaitsOwner) != wasUntimed)
             {
-                await post(new CoordinatorInput.SiteQueued(isQueued));
+                wasUntimed = !wasUntimed;
+                await post(new CoordinatorInput.SiteQueued(wasUntimed));
             }
 
             string[] expected = expectsSites ? Expected : [];
@@ -205,6 +216,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         var online = presence.Online.Select(node => node.Name).Concat(contacts.Values).ToHashSet();
         var absent = Members.Union(online).Union(named).Except(asked).Order(StringComparer.Ordinal);
         Array.ForEach(asked, name => _awaitedApproval.TryRemove(name, out _));
+        Array.ForEach(asked, name => _parties[name] = true);
         return new Participation(asked, [.. absent.Select(Explained)]);
 
         AbsentMember Explained(string name)

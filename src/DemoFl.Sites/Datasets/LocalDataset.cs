@@ -19,6 +19,11 @@ internal sealed class LocalDataset : NodeDataset
     /// <summary>Weak, so that the rows are freed when the last party has ended the job.</summary>
     private readonly WeakReference<JobVersion?> _latest = new(null);
 
+    private readonly Lock _hashing = new();
+
+    /// <summary>The rows that were hashed last, with their run, their version and the parties that have had them.</summary>
+    private (TrainingRows Rows, (RunId?, DateTime?) Key, HashSet<int> Readers)? _hashed;
+
     /// <summary>Validates the data, so that a wrong path fails at the start.</summary>
     /// <param name="source">The data.</param>
     /// <param name="parties">The parties' names.</param>
@@ -104,6 +109,43 @@ internal sealed class LocalDataset : NodeDataset
         _source.IsTable && kept != _source.Kept ? new LocalDataset(this, kept) : this;
 
     public override DateTime? LastWrite() => _source.LastWrite();
+
+    public bool IsTable => _source.IsTable;
+
+    /// <summary>Whether the data is a file or a folder that can be read twice, unlike a pipe or synthetic data.</summary>
+    public bool IsStored => _source.Place is { } place && (Directory.Exists(place) || new FileInfo(place) is { Exists: true, Length: > 0 });
+
+    /// <summary>Hashes the present rows of all parties together, in a job's columns if the node knows them.</summary>
+    public TrainingRows ReadRows(int party, JobTerms job, CancellationToken cancellation)
+    {
+        using var scope = _hashing.EnterScope();
+        var key = (job.Run, LastWrite());
+
+        // A party that asks twice may be looking for a change that the time of the last write does not show, as in a database.
+        if (_hashed is not { } last || last.Key != key || !last.Readers.Add(party))
+        {
+            _hashed = (Read(), key, [party]);
+        }
+
+        return _hashed.Value.Rows;
+
+        TrainingRows Read()
+        {
+            if (Datasets.ReaderOf(_source.Spec) is not { } open)
+            {
+                var parts = _loaded ?? _source.Load(_parties.Count, job: null);
+                return TrainingRows.OfExamples(parts.Select(part => part.Train), cancellation);
+            }
+
+            var whole = _source with { Limits = _source.Limits with { TrainingShare = 1 } };
+            return job is { Table.IsAgreed: true, Noise: null, CodeSha256: "" }
+                ? TrainingRows.OfTask(whole.TableOf(party), job.Table, cancellation)
+                : TrainingRows.OfCells(open, cancellation);
+        }
+    }
+
+    /// <inheritdoc cref="DatasetLog.ShareTraining"/>
+    public void ShareTrainingRecords(int party) => _source.Log?.ShareTraining(_source.Partition.Parts, _source.Partition.PartOf(party));
 
     private sealed class JobVersion(RunId run, DataSource source, int parties)
     {

@@ -101,10 +101,16 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <param name="view">The party's view of the job's dataset, with its plan.</param>
     /// <param name="code">Its training code, or null.</param>
     /// <param name="lastWrite">The time at which the dataset last changed.</param>
-    /// <param name="ofRows">The job's <see cref="RowGuarantee"/>, or null.</param>
+    /// <param name="ofRows">Gives the section about the job's rows, or null. It is told whether the job has a request anyway.</param>
     /// <exception cref="NodeRefusedException">The job is refused or denied, or waits for the owner.</exception>
     /// <exception cref="UnreadTableException">The plan must first be evaluated on the table.</exception>
-    public void Require(JobOffer job, PartyDataset view, TrainingTerms? code, Func<DateTime?> lastWrite, Section? ofRows = null)
+    public void Require(
+        JobOffer job,
+        PartyDataset view,
+        TrainingTerms? code,
+        Func<DateTime?> lastWrite,
+        Func<bool, Section?>? ofRows = null
+    )
     {
         if (view.Plan?.Objection(job.Terms.KMin, host.MinRows) is { } objection)
         {
@@ -135,12 +141,12 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
 
     /// <summary>Returns if the owner has approved an announcement of a job and a version of its code. Either can be null.</summary>
     /// <exception cref="NodeRefusedException">One is denied, or waits for the owner.</exception>
-    public void RequireJob(JobOffer job, Section? ofJob, JobCodeAsk? code, Section? ofRows = null)
+    public void RequireJob(JobOffer job, Section? ofJob, JobCodeAsk? code, Func<bool, Section?>? ofRows = null)
     {
         try
         {
             code?.Store.Keep(code.Archive);
-            Section?[] sections = [ofJob, code?.Section, ofRows];
+            Section?[] sections = [ofJob, code?.Section, ofRows?.Invoke(ofJob is not null)];
             RequireGrants(job, [.. sections.OfType<Section>()]);
         }
         catch (Exception e) when (Refusals.IsExpected(e))

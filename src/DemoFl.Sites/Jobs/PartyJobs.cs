@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Analytics.BySite;
 using DemoFl.Consent;
 using DemoFl.JobCode;
@@ -17,6 +18,9 @@ namespace DemoFl.Sites;
 internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int party, ILoggerFactory logging) : IJobOwner, IAsyncDisposable
 {
     private readonly string _name = host.NameOf(party);
+
+    /// <summary>The review of each open job of training or trees. Its data keeps it alive.</summary>
+    private readonly ConcurrentDictionary<RunId, WeakReference<TrainingReview>> _reviews = new();
     private volatile CountedRows? _counted;
 
     /// <summary>Created at first use, because a project finds its dataset's place through this object.</summary>
@@ -48,7 +52,8 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         Consent.Projects.Reopen(offer);
         var budget = host.Owner.Budget;
         var calls = offer.Declaration.CallsFunctions() ? OpenCode(offer) as FunctionsJob : null;
-        var view = CreateView(dataset, offer) with { Calls = calls };
+        var review = OpenReview(dataset, offer);
+        var view = CreateView(dataset, offer) with { Calls = calls, AcceptsCloseRows = () => review?.AcceptsCloseRows() == true };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
             throw new Holdup(refusal.Cause).ToException(_name, refusal.Text);
@@ -90,9 +95,10 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
             Consent.RequireStillApproved(current, view);
             (code as CodeRun)?.Terms.CompareTable?.Invoke();
+            review?.BeforeAnswer();
 
             // A plan reads the table for each question, and asks again if it has changed.
-            if (host.KeepsBook && view.Plan is null && HasChanged())
+            if (host.KeepsBook && view.Plan is null && review is null && HasChanged())
             {
                 string text =
                     $"{_name}'s dataset has changed, but the running job keeps the rows that it has read. "
@@ -203,9 +209,39 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         var dataset = DatasetOf(offer);
         var training = code as CodeRun;
-        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, RowGuaranteeOf(offer, dataset));
+        var review = ReviewOf(offer);
+        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, OfRows);
+        if (offer.Terms.HasWeights && dataset is LocalDataset { IsTable: true })
+        {
+            review?.RequireRead();
+        }
+
         training?.RequireStarted(offer);
+
+        Section? OfRows(bool needsApproval) => review?.SectionAtJoin(offer, needsApproval) ?? RowGuaranteeOf(offer, dataset);
     }
+
+    /// <summary>Null unless the job trains on data that the node reads itself, and keeps a disclosure log of.</summary>
+    private TrainingReview? OpenReview(NodeDataset dataset, JobOffer offer)
+    {
+        foreach (var (run, _) in _reviews.Where(known => known.Key == offer.Run || !known.Value.TryGetTarget(out _)))
+        {
+            _reviews.TryRemove(run, out _);
+        }
+
+        bool makesModel = offer.Terms.HasWeights || offer.Declaration.ReadsEveryRow;
+        if (!host.KeepsBook || !makesModel || dataset is not LocalDataset { IsStored: true } local)
+        {
+            return null;
+        }
+
+        var review = new TrainingReview(local, party, host.MinRows, () => OpenSitePlace(local, offer, CreateLog(local, offer))!, offer);
+        _reviews[offer.Run] = new(review);
+        return review;
+    }
+
+    private TrainingReview? ReviewOf(JobOffer offer) =>
+        _reviews.TryGetValue(offer.Run, out var known) && known.TryGetTarget(out var review) ? review : null;
 
     /// <summary>Null unless the job has an epsilon per row, and a person of the table has several rows.</summary>
     /// <exception cref="Node.UnreadTableException">The table must first be read, which takes too long for a join.</exception>

@@ -12,6 +12,9 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     private (PartyTable Table, OwnerBook? Book)? _read;
     private TreeGrower? _grower;
 
+    /// <summary>Whether the owner has approved the entry of that dataset, although the log refuses it.</summary>
+    private bool _isApproved;
+
     /// <summary>Forgets the dataset, because the next state does not continue the last one.</summary>
     public void Reset()
     {
@@ -24,7 +27,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     public void Check(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
         var (table, book) = Read(order, progress, cancellation);
-        if (book?.RefusalOf(EntryOf(order, progress, table)) is { } refusal)
+        if (!_isApproved && book?.RefusalOf(EntryOf(order, progress, table)) is { } refusal)
         {
             TableAdmission.Concealing(source, progress.Task.Filter, () => throw new NoAnswerException(refusal));
         }
@@ -35,7 +38,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     public ExactAnswer Answer(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
         var (table, book) = Read(order, progress, cancellation);
-        void EnterInLog() => book?.Enter(EntryOf(order, progress, table));
+        void EnterInLog() => book?.Enter(EntryOf(order, progress, table), _isApproved);
         TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(EnterInLog));
         long[] answer = Sums(order.Run, progress, table, cancellation);
         Array.Resize(ref answer, order.Length);
@@ -76,7 +79,17 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Trees is null ? order.Run : null;
-            _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book);
+            var fresh = PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning);
+            if (book is not null)
+            {
+                _isApproved = TreeAdmission.IsApproved(source, book, order, EntryOf(order, progress, fresh), progress.Task);
+
+                // The sums stay secret, so there is no census.
+                var rare = new RarePersons(from, progress.Task, fresh.Targets, fresh.Persons, least);
+                rare.Require(totals: default, order.Participants.Length, layer: []);
+            }
+
+            _read = (fresh, book);
         }
 
         if (_read is (var table, { } log))

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using DemoFl.Learning;
 
 namespace DemoFl.Trees;
 
@@ -20,9 +21,10 @@ internal static class BinningAnswer
         int[][] groups = [.. counted.Chunk(ColumnsPerPass)];
         workers.Do(groups.Length, group => Count(progress, layout, table, groups[group], answer));
         WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
-        if (progress.Stage == TreeStage.Spread && table.Persons is { } persons)
+        if (progress.Stage == TreeStage.Spread)
         {
-            answer[^1] = persons.Rows - persons.Count;
+            TargetCensus.Count(progress.Task.Objective, table.Targets, table.Persons).CopyTo(answer.AsSpan(layout.Census));
+            answer[^1] = table.Persons is { } persons ? persons.Rows - persons.Count : 0;
         }
     }
 

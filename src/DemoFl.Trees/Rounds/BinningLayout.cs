@@ -1,8 +1,10 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Trees;
 
 /// <summary>
 /// Vector layout of the binning rounds: row count, a histogram per numeric feature, then target statistics. The first round ends with
-/// the number of rows after each person's first.
+/// a <see cref="TargetCensus"/>, and the number of rows after each person's first.
 /// </summary>
 internal sealed class BinningLayout
 {
@@ -30,7 +32,9 @@ internal sealed class BinningLayout
         if (isSpread)
         {
             int targetPowers = objective.IsRegression ? FloatOrder.Powers : 0;
-            Length += targetPowers + 1;
+            Length += targetPowers;
+            Census = Length..(Length + TargetCensus.LengthOf(objective));
+            Length = Census.End.Value + 1;
         }
         else
         {
@@ -43,6 +47,9 @@ internal sealed class BinningLayout
     /// of squares.
     /// </summary>
     public int Target { get; }
+
+    /// <summary>The persons of each class; empty after the first round.</summary>
+    public Range Census { get; }
 
     /// <summary>Vector length.</summary>
     public int Length { get; }

@@ -18,6 +18,7 @@ internal static class BinningRounds
         if (progress.Stage == TreeStage.Spread)
         {
             log.Add(Spread(progress, parties, sum));
+            log.AddCensus(TargetCensus.Rounded(sum[new BinningLayout(progress).Census]));
         }
         else
         {

@@ -64,6 +64,8 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
         return new SpreadRecord(parties, countBits, targetUnit, grids);
     }
 
+    public ValueList<int> Census(int classes) => new([.. Enumerable.Range(0, classes).Select(_ => _log.Read7BitEncodedInt())]);
+
     /// <summary>The base score, and a result for each feature that has a grid.</summary>
     public (float Base, FeatureBins?[] Features) Bins(ImmutableArray<ICellGrid?> grids) =>
         (_log.ReadSingle(), [.. grids.Select(grid => grid is null ? null : Feature())]);

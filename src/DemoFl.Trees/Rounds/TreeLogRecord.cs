@@ -12,6 +12,9 @@ internal enum TreeLogRecord : byte
     /// <summary>The base score, and edges or a finer grid per feature.</summary>
     Bins = 6,
 
+    /// <summary>The persons of each class at all parties, rounded down. A stored log may lack it.</summary>
+    Census = 7,
+
     /// <summary>The whole <see cref="ScoreRanking"/> after one of its rounds.</summary>
     Ranking = 16,
 }

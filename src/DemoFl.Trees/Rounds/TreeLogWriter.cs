@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
 
@@ -41,6 +42,15 @@ internal sealed class TreeLogWriter : IDisposable
         foreach (byte[]? bits in spread.Bits)
         {
             _log.Write(bits ?? []);
+        }
+    }
+
+    public void AddCensus(ValueList<int> persons)
+    {
+        _log.Write((byte)TreeLogRecord.Census);
+        foreach (int count in persons)
+        {
+            _log.Write7BitEncodedInt(count);
         }
     }
 

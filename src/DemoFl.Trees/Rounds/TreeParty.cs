@@ -19,6 +19,9 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
     /// <summary>The dataset with its disclosure log, if one is kept. It is read again in each run's first round.</summary>
     private (PartyTable Table, OwnerBook? Book)? _read;
 
+    /// <summary>Checks that dataset; null without a disclosure log.</summary>
+    private RarePersons? _rare;
+
     /// <summary>Holds the binned rows. The raw values are released once it exists.</summary>
     private TreeGrower? _grower;
 
@@ -63,6 +66,12 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Stage == TreeStage.Spread ? order.Run : null;
             var fresh = PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning);
+            if (book is not null && TreeAdmission.IsApproved(source, book, order, EntryOf(fresh), progress.Task))
+            {
+                ExactGroup.Enter(() => book.Enter(EntryOf(fresh), isApproved: true));
+            }
+
+            _rare = keepsBook ? new RarePersons(from, progress.Task, fresh.Targets, fresh.Persons, least) : null;
             _read = (fresh, book);
             _grower = null;
         }
@@ -70,10 +79,15 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
         var (table, disclosureLog) = _read.Value;
         if (disclosureLog is not null)
         {
-            var entry = new ExactAnswers(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
+            var entry = EntryOf(table);
             SiteHistory.AdmitTrees(source, disclosureLog, order, entry);
             void EnterInLog() => disclosureLog.Enter(entry);
             TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(EnterInLog));
+        }
+
+        if (progress.Stage != TreeStage.Spread)
+        {
+            _rare?.Require(progress.ClassPersons, order.Participants.Length, layer: []);
         }
 
         long[] answer = new long[order.Length];
@@ -102,6 +116,8 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
         }
 
         return new ExactAnswer(answer) { Book = disclosureLog, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
+
+        ExactAnswers EntryOf(PartyTable rows) => new(ExactGroup.Of(order), progress.Settings.MinRows, rows.Versions);
     }
 
     /// <summary>Parses new log records, or starts over if the log is of another run or an earlier backup.</summary>

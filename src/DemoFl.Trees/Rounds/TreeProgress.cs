@@ -28,6 +28,9 @@ internal sealed record TreeProgress
     /// <summary>Participants of the first round. Only they may answer later rounds.</summary>
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
 
+    /// <summary>The result of the <see cref="TargetCensus"/>; empty if the run has had none.</summary>
+    public ValueList<int> ClassPersons { get; private init; }
+
     /// <summary>Fine histogram grid per feature; null for a categorical one, and once its bin edges are final.</summary>
     public ImmutableArray<ICellGrid?> Grids { get; private init; } = [];
 
@@ -141,6 +144,7 @@ internal sealed record TreeProgress
             progress = record switch
             {
                 TreeLogRecord.Spread => progress.After(log.Spread(Features)),
+                TreeLogRecord.Census => progress with { ClassPersons = log.Census(TargetCensus.LengthOf(Task.Objective)) },
                 TreeLogRecord.Bins when progress.Stage == TreeStage.Cuts => progress.After(log.Bins(progress.Grids)),
                 TreeLogRecord.Level => progress.After(log.Level(progress)),
                 TreeLogRecord.Quality => progress with { Qualities = progress.Qualities.Add(log.Quality()) },

@@ -42,6 +42,7 @@ internal static class TrainingRecords
         history.RankedParties = value.RankedParties;
         history.RankedExamples = value.RankedExamples;
         history.TrainingMetrics.AddRange(value.TrainingMetrics);
+        history.ClassPersons.AddRange(value.ClassPersons.Select(persons => (uint)persons));
         return history;
     }
 
@@ -77,6 +78,7 @@ internal static class TrainingRecords
             RoundsSinceBest = Field.Int(value.RoundsSinceBest, "history.rounds_since_best", int.MaxValue),
             RankedParties = value.RankedParties,
             RankedExamples = value.RankedExamples,
+            ClassPersons = ClassPersons(value.ClassPersons, "history.class_persons"),
             TrainingMetrics = new(Field.List(value.TrainingMetrics, "history.training_metrics", RoundDetails.MaxMetrics, MetricName)),
         };
     }
@@ -98,6 +100,7 @@ internal static class TrainingRecords
                 Config = value.Config,
                 Metrics = { value.Metrics },
                 Contributors = ContributorCounts.ToWire(value.Contributors),
+                ClassPersons = { value.ClassPersons.Select(persons => (uint)persons) },
             };
 
     internal static RoundDetails? FromWire(V1.SpecDetails? value)
@@ -120,6 +123,7 @@ internal static class TrainingRecords
             Config = Field.Text(value.Config, "details.config"),
             Metrics = new(Field.List(value.Metrics, "details.metrics", RoundDetails.MaxMetrics, MetricName)),
             Contributors = ContributorCounts.FromWire(value.Contributors),
+            ClassPersons = ClassPersons(value.ClassPersons, "details.class_persons"),
         };
         int limits = details is { IsExact: true, Purpose: RoundPurpose.Update } ? details.Tensors : 0;
         return details.Limits.Count == limits
@@ -155,4 +159,10 @@ internal static class TrainingRecords
                 (int)Field.Between(l, field, -RoundDetails.MaxLimit, RoundDetails.MaxLimit)
             )
         );
+
+    private static ValueList<int> ClassPersons(Google.Protobuf.Collections.RepeatedField<uint> counts, string field)
+    {
+        const int MaxClasses = 1 << 16;
+        return new(Field.List(counts, field, MaxClasses, persons => Field.Int(persons, field, int.MaxValue)));
+    }
 }

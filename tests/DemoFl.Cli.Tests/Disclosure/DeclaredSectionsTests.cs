@@ -71,6 +71,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
                 .. moments,
                 (columns, "number of such sites"),
                 (screening, "noisy counts of the other values"),
+                (TargetCensus.LengthOf(task.Objective), "number of persons in each class"),
                 (new CategoryScreen(task).Length, "each category's noisy count"),
             ]
         );
@@ -233,7 +234,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
                 isNumber
                     ? (isFirst ? FloatOrder.Powers : 2, "rough histogram, sum and sum of squares")
                     : (isFirst ? 0 : Outputs, "class counts"),
-                (isFirst ? 1 : 0, "number of persons"),
+                (isFirst ? 1 + (isNumber ? 2 : Outputs) : 0, "number of persons, also in each class"),
             ];
         }
 

@@ -83,7 +83,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
 
         Assert.Contains("ok    clock     agrees with localhost:", output, StringComparison.Ordinal);
         Assert.Matches(@"(?m)^site +south +removed", output);
-        Assert.Equal(2, Regex.Count(output, @"(?m)^ *[13] +job +succeeded .* ada\b"));
+        Assert.Equal(2, Regex.Count(output, @"(?m)^ *[12] +job +succeeded .* ada\b"));
         Assert.Contains("[exposed-by-jobs]", File.ReadAllText(Folder["west", "node.log"]), StringComparison.Ordinal);
 
         // Guessing gets 51 %, and a model that reads the follow-up time over 75 %.

@@ -204,7 +204,7 @@ public sealed class StandingNodeTests : FolderTests
     }
 
     [Fact]
-    public async Task Job_TableChangedAndThenDeniedWhileItRuns_WarnsAndAnswersNoFurtherRound()
+    public async Task Job_TableGrownAndThenDeniedWhileItRuns_AnswersNoFurtherRound()
     {
         var shown = new System.Collections.Concurrent.ConcurrentQueue<Diagnostic>();
         DiagnosticSink.Current = new DiagnosticSink(shown.Enqueue);
@@ -218,7 +218,7 @@ public sealed class StandingNodeTests : FolderTests
             switch (happened)
             {
                 case NodeEvent.RoundEnded { Round.Value: 1 }:
-                    federation.WriteTables("trial", -1);
+                    federation.WriteTables("trial", 1, lastRow: "7,yes\n");
                     break;
                 case NodeEvent.RoundEnded { Round.Value: 3 }:
                     approvals.Decide(approvals.All.Single(), RequestState.Denied, "Consent withdrawn.");
@@ -236,7 +236,6 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Null(await job);
         Assert.Equal(4UL, declined?.Round.Value);
         Assert.Contains("Consent withdrawn.", declined!.Reason, StringComparison.Ordinal);
-        Assert.Single(shown, warning => warning.Is(NodeCodes.DatasetChangedInJob));
         Assert.DoesNotContain(shown, warning => warning.Is(NodeCodes.AnswerFailed));
     }
 

@@ -152,7 +152,7 @@ public sealed class RareCategoryTests : FolderTests
             var table = Load(task, 0, Enumerable.Range(0, rows).Select(row => $"{row},c{row % 40}"));
             var request = OrderOf(new("preparation-strict", default, preparation.Length));
             long[] words = WordsOf(new PreparationLog(() => Folder[book], 10).Answer(request, preparation, table, default), request);
-            return Array.ConvertAll(labels[1..], label => words[1 + Array.IndexOf(order, label)]);
+            return Array.ConvertAll(labels[1..], label => words[1 + TargetCensus.LengthOf(task.Objective) + Array.IndexOf(order, label)]);
         }
 
         long[] counts = CountsOf(labels, "one.book", rows: 40);

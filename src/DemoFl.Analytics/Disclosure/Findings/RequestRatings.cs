@@ -8,7 +8,7 @@ namespace DemoFl.Analytics.Disclosure;
 /// <summary>The first screens of the requests that arise while a job runs.</summary>
 internal static class RequestRatings
 {
-    private const string ModelRecipients = "The analyst, the server's users and the other sites get the model or its statistics.";
+    public const string ModelRecipients = "The analyst, the server's users and the other sites get the model or its statistics.";
     private const int FewRows = 10;
 
     /// <summary>Adds a question's failed rule to its findings, unless one of them says the same more precisely, or is as bad.</summary>

@@ -74,6 +74,29 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         return log;
     }
 
+    /// <summary>Copies the records of training from the node's other datasets that have largely the same rows.</summary>
+    /// <inheritdoc cref="Prepare(int, int)" path="/exception"/>
+    public void ShareTraining(int parts, int part)
+    {
+        using var scope = _gate.EnterScope();
+        string own = DatasetUse.Of(path).Target;
+        var others = Offered.Where(Path.Exists).Select(table => DatasetUse.Of(table).Target).Where(target => target != own);
+        foreach (string target in others)
+        {
+            var place = new DisclosureLogPlace(target + OwnerTableSource.BookSuffix(parts, part), state);
+            if (place.Newest() is not { } other || TableComparison.StoredAt(place) is not { } sketch)
+            {
+                continue;
+            }
+
+            string log = Prepare(parts, part);
+            if (_rows!.Overlaps(sketch))
+            {
+                LogInheritance.AddTraining(other, log);
+            }
+        }
+    }
+
     /// <summary>The existing logs that a node would add to that of the undivided dataset. Writes nothing.</summary>
     public string[] Predecessors()
     {

@@ -29,6 +29,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         StepLog.PathOf,
         EdgeLog.PathOf,
         LoggedFit.PathOf,
+        TrainedRows.PathOf,
     ];
 
     /// <summary>The hash keeps equal file names in different folders apart.</summary>

@@ -19,6 +19,7 @@ internal static class LogInheritance
         StepLog.PathOf,
         EdgeLog.PathOf,
         LoggedFit.PathOf,
+        TrainedRows.PathOf,
     ];
 
     /// <summary>Returns whether the earlier log had anything new. It is only read.</summary>
@@ -45,12 +46,20 @@ internal static class LogInheritance
         return true;
     }
 
+    /// <summary>Adds only the sites and the rows of another log's training.</summary>
+    public static void AddTraining(string other, string log)
+    {
+        using var fileLock = OwnerBook.AcquireLock(log);
+        AddLines(LoggedFit.PathOf(other), LoggedFit.PathOf(log));
+        AddLines(TrainedRows.PathOf(other), TrainedRows.PathOf(log));
+    }
+
     private static void AddLines(string from, string to)
     {
-        if (File.Exists(from))
+        string[] own = CompleteLines(to);
+        if (CompleteLines(from).Except(own).ToArray() is [_, ..] added)
         {
-            string[] own = CompleteLines(to);
-            string text = string.Concat(own.Concat(CompleteLines(from).Except(own)).Select(line => $"{line}\n"));
+            string text = string.Concat(own.Concat(added).Select(line => $"{line}\n"));
             DurableFile.Write(to, file => file.Write(Encoding.UTF8.GetBytes(text)), Private);
         }
     }

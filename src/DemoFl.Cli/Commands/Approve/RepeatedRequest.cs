@@ -20,6 +20,12 @@ internal static class RepeatedRequest
             return null;
         }
 
+        // A job with a finding is not the earlier one again, although its terms may be.
+        if (shown.Request.Sections.Any(section => section.Ask.Kind == AskKind.Question))
+        {
+            return null;
+        }
+
         var decisions = Gate.ReadableDecisions(shown.Place, shown.Ask.Kind).OrderBy(decision => decision.Time);
         var approved = decisions.Where(other => other.State is RequestState.Approved or RequestState.Lapsed).Select(other => other.Ask);
         var newestFirst = approved.Where(other => IsAlike(other, shown.Ask)).Reverse();

@@ -95,7 +95,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, int HeldOu
     /// <param name="run">The run.</param>
     /// <param name="task">A task with a filter.</param>
     /// <param name="rows">The rows that it keeps.</param>
-    /// <param name="level">The owner's level. A filter within m rows of an earlier one passes only at audited, outside a project.</param>
+    /// <param name="level">The owner's level. At strict or in a project, a filter within m rows of an unrecorded one is refused.</param>
     /// <exception cref="NoAnswerException">The disclosure log refuses the filter.</exception>
     public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
     {
@@ -103,7 +103,12 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, int HeldOu
         var kept = SketchKeptRows(task, rows, book);
         string text = $"training where {task.Filter!.Text}";
         var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [kept]);
-        bool refusesClose = level != ProtectionLevel.Audited || Gate?.Project is not null;
+        bool isStrict = level != ProtectionLevel.Audited || Gate?.Project is not null;
+
+        // CloseTraining compares the job with the recorded models, and leaves the decision to the owner.
+        var recorded = TrainedRows.Read(Book()).Select(model => model.Text).Append(text).ToHashSet();
+        var unrecorded = QuestionLog.Read(Book()).Where(earlier => !recorded.Contains(earlier.Text));
+        bool refusesClose = isStrict && unrecorded.Any(earlier => question.Against(earlier) is not null);
         ExactGroup.Enter(() => book.EnterFilter(question, refusesClose));
     }
 

@@ -10,7 +10,7 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <remarks>
 /// An answer is a flag for noisy moments, each column's moments, and each column's screening: its support, then the noisy counts of
-/// <see cref="StrictMoments"/>. At level strict, the answer of a <see cref="CategoryScreen"/> follows.
+/// <see cref="StrictMoments"/>. At level strict, those of a <see cref="TargetCensus"/> and of a <see cref="CategoryScreen"/> follow.
 /// </remarks>
 internal sealed class TablePreparation
 {
@@ -23,6 +23,8 @@ internal sealed class TablePreparation
     private const int MaxNamed = 10;
 
     private readonly CategoryScreen? _categories;
+    private readonly Objective _objective;
+    private readonly Range _census;
 
     public TablePreparation(TableTask task, bool screensCategories = false)
     {
@@ -41,6 +43,9 @@ internal sealed class TablePreparation
             Length += screening;
         }
 
+        _objective = task.Objective;
+        _census = Length..(Length + (screensCategories ? TargetCensus.LengthOf(task.Objective) : 0));
+        Length = _census.End.Value;
         _categories = screensCategories ? new CategoryScreen(task) : null;
         Length += _categories?.Length ?? 0;
     }
@@ -71,8 +76,17 @@ internal sealed class TablePreparation
     }
 
     /// <summary>Writes the end of a party's answer, if the round screens categories.</summary>
-    public void CountCategories(Dataset rows, int minRows, CountNoise? noise, long[] answer, CancellationToken cancellation) =>
-        _categories?.Write(rows, minRows, noise, answer.AsSpan(^_categories.Length), cancellation);
+    public void CountCategories(Dataset rows, int minRows, CountNoise? noise, long[] answer, CancellationToken cancellation)
+    {
+        if (_categories is not null)
+        {
+            TargetCensus.Count(_objective, TargetCensus.TargetsOf(rows), rows.Persons).CopyTo(answer.AsSpan(_census));
+            _categories.Write(rows, minRows, noise, answer.AsSpan(^_categories.Length), cancellation);
+        }
+    }
+
+    /// <summary>The result of the <see cref="TargetCensus"/>; empty if the round has none.</summary>
+    public ValueList<int> ClassPersonsIn(long[] sum) => TargetCensus.Rounded(sum[_census]);
 
     /// <summary>Writes the constants into the model's preprocessing layer, and returns the limits of disclosure control.</summary>
     /// <exception cref="UnusableSumException">The aggregate is inconsistent.</exception>

@@ -74,7 +74,7 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
             next = BeforeEnd(next);
         }
 
-        next = MetricContributors.AddTo(next, current, rules);
+        next = WithCensus(MetricContributors.AddTo(next, current, rules), history);
         return Strategy is null ? next : StrategyMemory.Weigh(next, state);
 
         // The owners' evaluation takes the place of a successful end, once.
@@ -120,6 +120,18 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
         return current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current) : new SubjectReport();
     }
 
+    /// <summary>Every request has the totals, because a party may join late or restart.</summary>
+    private static NextStep WithCensus(NextStep next, TrainingHistory history)
+    {
+        if (next is not NextStep.Ask { Question: TrainingQuestion { Details: { } details } question })
+        {
+            return next;
+        }
+
+        var otherwise = question.IfSkipped is { } skipped ? WithCensus(skipped, history) : null;
+        return new NextStep.Ask(question with { Details = details with { ClassPersons = history.ClassPersons }, IfSkipped = otherwise });
+    }
+
     private SubjectStep TakeTraining(TrainingState current, RoundSpec order, RoundSum sum)
     {
         var step = Averaging.Take(current, order, sum);
@@ -158,6 +170,11 @@ internal sealed class TableRun(CoordinatorRules rules, TableTask task, Model mod
             var contributors = new ColumnContributors(preparation, order);
             withheld = contributors.Take(words, sum.Parties, rules.KMin);
             next = Prepared(current, order.Round, WriteInputLayer);
+            if (order.Terms.Subject != Filling)
+            {
+                var counted = next.History! with { ClassPersons = preparation.ClassPersonsIn(words) };
+                next = new TrainingState(next.Blob, next.CommittedRounds, next.Clip, next.Moments, judged: null) { History = counted };
+            }
         }
 
         if (withheld is not null)

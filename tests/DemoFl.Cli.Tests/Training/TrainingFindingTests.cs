@@ -1,0 +1,101 @@
+using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Tests.Training;
+
+/// <summary>The findings of training and trees wait for the owner whom they concern, and ordinary jobs have none.</summary>
+public sealed class TrainingFindingTests
+{
+    [Theory]
+    [InlineData("solver=lbfgs")]
+    [InlineData("task=trees")]
+    public async Task Rows_OnePatientFewer_WaitForThatOwnerOnce(string work)
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, allowsTrees: work == "task=trees");
+        await sites.TrainAsync("stay", work);
+        sites.Write("north", sites.RowsAt("north")[1..]);
+        sites.AcceptsFindings = true;
+
+        await sites.TrainAsync("stay", work);
+
+        var (site, text) = Assert.Single(sites.Findings);
+        Assert.Equal("north", site);
+        Assert.Contains("Your rows differ in one person from those of job 1", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("Unchanged", text, StringComparison.Ordinal);
+        await sites.TrainAsync("stay", work, "seed=2");
+        Assert.Empty(sites.Findings);
+    }
+
+    [Fact]
+    public async Task Rows_ReorderedOrManyMoreOrForAnotherTarget_AskNothing()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await sites.TrainAsync("stay");
+        sites.Write("east", [.. sites.RowsAt("east").Reverse()]);
+        sites.Write("north", [.. sites.RowsAt("north"), .. Enumerable.Range(0, 12).Select(_ => sites.Row(died: false))]);
+
+        Assert.NotNull(await sites.TrainAsync("stay"));
+        sites.Write("south", sites.RowsAt("south")[1..]);
+        Assert.NotNull(await sites.TrainAsync("died"));
+    }
+
+    [Fact]
+    public async Task Rows_AFilterKeepsOnePatientMore_Wait()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false, lab: 20.01)]);
+        await sites.TrainAsync("stay", "where=lab <= 20");
+
+        Assert.Null(await sites.TrainAsync("stay", "where=lab <= 20.015"));
+        Assert.Equal("north", Assert.Single(sites.Findings).Site);
+    }
+
+    [Theory]
+    [InlineData("solver=lbfgs")]
+    [InlineData("task=trees")]
+    public async Task RareClass_IsJudgedByItsTotal(string work)
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 30, allowsTrees: work == "task=trees");
+        sites.Write("north", sites.RowsAt("north")[28..]);
+        Assert.NotNull(await sites.TrainAsync("died", work));
+
+        Array.ForEach(["east", "south"], site => sites.Write(site, sites.RowsAt(site)[80..]));
+        sites.Write("north", sites.RowsAt("north")[..^80]);
+
+        Assert.Null(await sites.TrainAsync("died", work));
+        Assert.Contains("'yes' in 'died', and all sites together have fewer than 10", sites.Findings[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Outlier_InAnInput_WaitsForThatOwner()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false, lab: 5000)]);
+
+        Assert.Null(await sites.TrainAsync("died"));
+        Assert.Contains("the extreme value 5000 in 'lab'", Assert.Single(sites.Findings).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task RunningJob_GoesOnAfterAnAddition_AndStopsAfterAWithdrawal()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=100000", "evaluate=false", "on-party-lost=wait");
+        string book = sites.Service.Folder["north.csv.book"];
+        int lines = 0;
+        var end = sites.Service.EndOfAsync(job, _ => Interlocked.Increment(ref lines));
+        await StandingFederation.PollAsync(() => sites.Decide() && File.Exists(TrainedRows.PathOf(book)));
+
+        sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false)]);
+        int before = lines;
+        await StandingFederation.PollAsync(() => end.IsCompleted || lines > before + 40);
+        Assert.False(end.IsCompleted);
+        sites.Write("north", sites.RowsAt("north")[1..]);
+
+        await sites.Service.FailureAsync(job, "its dataset no longer has all rows that the job has read");
+        await sites.JobCommandAsync("resume", $"{job}");
+        await StandingFederation.PollAsync(() => !sites.Decide());
+        Assert.Contains("from those of job 1", Assert.Single(sites.Findings).Text, StringComparison.Ordinal);
+        Assert.Single(TrainedRows.Read(book));
+    }
+}

@@ -1,0 +1,67 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+
+namespace DemoFl.Cli.Tests.Training;
+
+public sealed class TrainingRowsTests : FolderTests
+{
+    private static readonly string[] Visits = [.. Enumerable.Range(0, 900).Select(row => $"p{row / 30},{row * 7 % 101},{row * 13 % 97}")];
+
+    [Fact]
+    public void OfTask_APatientWithThirtyRowsIsWithdrawn_IsOnePerson()
+    {
+        var before = Read(Visits);
+        var after = Read(Visits[30..]);
+
+        Assert.Equal(1, after.Sketch.DistanceBelow(10, before.Sketch));
+        Assert.False(before.AreAllIn(after));
+        Assert.True(after.AreAllIn(before));
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(2, 2)]
+    [InlineData(40, null)]
+    public void OfExamples_SomeImagesAreReplaced_CountsThem(int replaced, int? distance)
+    {
+        Assert.Equal(distance, Images(first: replaced).DistanceBelow(10, Images(first: 0)));
+
+        static TrainedRows Images(int first)
+        {
+            float[] pixels = [.. Enumerable.Range(4 * first, 4 * 100).Select(value => (float)value)];
+            return TrainingRows.OfExamples([new Dataset(new InputShape(1, 2, 2), 2, pixels, new int[100])], default).Sketch;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void ShareTraining_AnotherDatasetOfTheNode_GivesItsRecordsOnlyIfItHasTheSameRows(bool isTwin)
+    {
+        string[] others = isTwin ? Visits[1..] : [.. Visits.Select((_, row) => $"q{row},{row + 500},{row + 900}")];
+        string[] tables = [Write("one.csv", Visits), Write("two.csv", others)];
+        string state = Directory.CreateDirectory(Folder["state"]).FullName;
+        var logs = Array.ConvertAll(tables, table => new DatasetLog(table, state, () => TableReader.Open(table)) { Offered = tables });
+        string second = logs[1].Prepare();
+        string first = logs[0].Prepare();
+        OwnerBook.Open(first);
+        Read(Visits).Sketch.AppendTo(first);
+        new LoggedFit($"{new RunId(1)}", ["aa", "bb", "cc"], IsEvaluation: false) { Kind = FitKind.Fixed }.AppendTo(first);
+
+        logs[1].ShareTraining(parts: 1, part: 0);
+        logs[1].ShareTraining(parts: 1, part: 0);
+
+        Assert.Equal(isTwin ? 1 : 0, TrainedRows.Read(second).Count);
+        Assert.Equal(isTwin ? 1 : 0, LoggedFit.Read(second).Count);
+    }
+
+    private string Write(string name, string[] rows) => Folder.Write(name, $"patient_id,x,y\n{string.Join('\n', rows)}\n");
+
+    private TrainingRows Read(string[] rows)
+    {
+        var json = """{"fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "number"}], "target": "y"}"""u8;
+        var schema = TableSchema.Parse(json);
+        return TrainingRows.OfTask(Datasets.TableOf(Write("visits.csv", rows), DatasetLimits.None), new TableTask(schema), default);
+    }
+}
