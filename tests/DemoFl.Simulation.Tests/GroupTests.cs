@@ -81,6 +81,23 @@ public class GroupTests
         Assert.Equal(["node-06"], dropped.Where(party => party.Cause != OutCause.GroupIncomplete).Select(party => party.Name));
     }
 
+    [Fact]
+    public void Run_ASiteWaitsForItsOwner_OpensNoRoundWithoutItsGroup()
+    {
+        var scenario = InGroups(nodes: 7);
+        var federation = new Federation(scenario with { Rules = scenario.Rules with { Rounds = 12 } });
+        federation.Events.At(TimeSpan.FromSeconds(3), () =>
+        {
+            federation.Server.Step(new CoordinatorInput.SiteQueued(true));
+            federation.Population.Residents[6].PartitionedUntil = TimeSpan.FromSeconds(15);
+            federation.Population.Kill(process: 6, forGood: false);
+        });
+
+        var rounds = federation.Run().Reports.OfType<CoordinatorEvent.RoundStarted>();
+
+        Assert.All(rounds, round => Assert.Equal(7, round.Spec.Participants.Length));
+    }
+
     [Theory]
     [InlineData(2, 4)]
     [InlineData(3, 7)]

@@ -52,7 +52,7 @@ internal sealed class DemoCommand
 
         if (parsed.GetValue(_amongInstitutions))
         {
-            string[] settings = ["rounds=14", "on-party-lost=continue", .. overrides];
+            string[] settings = Continuing(["rounds=14", .. overrides]);
             await using var alliance = new AllianceDemo(folder, settings, parsed.GetValue(_level));
             return await alliance.RunAsync(stop.Token);
         }
@@ -118,7 +118,7 @@ internal sealed class DemoCommand
             throw new CliException("--servers cannot be combined with --among-institutions or --json. Remove those options.");
         }
 
-        var job = JobFile.Read(null, ["rounds=20", "processes=5", .. overrides]);
+        var job = JobFile.Read(null, Continuing(["rounds=20", "processes=5", .. overrides]));
         if (!Recovery.CanLoseProcess(job))
         {
             throw new CliException("This demo kills a node process, and with these settings the run cannot survive that. Raise processes above leaders, or raise parties.");
@@ -131,6 +131,10 @@ internal sealed class DemoCommand
 
         return new ClusterDemo(folder, servers, job, parsed.GetValue(_level));
     }
+
+    /// <summary>A demo kills a party, and shows that training goes on without it.</summary>
+    private static string[] Continuing(string[] settings) =>
+        PartyLossKey.DefaultsToGroups(JobFile.Read(null, settings)) ? [.. settings, "on-party-lost=continue"] : settings;
 
     private RunOptions Options(ParseResult parsed, string folder, bool plain) =>
         new(folder, Resume: false, AllowPlain: plain, MinLeaders: 2, MinKMin: 3, HttpPort: null, parsed.GetValue(_level));

@@ -54,6 +54,10 @@ internal static class PartyLossKey
     /// <summary>Whether such a job can come to wait for a lost party.</summary>
     public static bool MayWait(JobValues values) => Applies(values) && values.Get(Setting) != PartyLossPolicy.Continue;
 
+    /// <summary>Whether the settings leave such a job with the default of federated averaging.</summary>
+    public static bool DefaultsToGroups(JobValues values) =>
+        Applies(values) && values.Get(Setting) is null && values.Model != TreeKeys.Model && !Waits(values);
+
     private static bool MayWaitByDefault(JobValues values) => Applies(values) && values.Get(Setting) is null && values.Fraction == 1;
 
     private static bool Applies(JobValues values) =>

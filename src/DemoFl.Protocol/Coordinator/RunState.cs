@@ -83,7 +83,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             return [];
         }
 
-        return Question.Exactly.IsEmpty ? runParties.MissingFromGroups(isThere) : [.. Question.Exactly.Where(party => !isThere(party))];
+        // A site that waits for its owner or its scheduler is not lost, and the run would finish without its group meanwhile.
+        return Question.Exactly.IsEmpty
+            ? runParties.MissingFromGroups(isThere, awaitsAll: HasQueuedSite)
+            : [.. Question.Exactly.Where(party => !isThere(party))];
     }
 
     /// <summary>Lets newcomers form groups, but only in training: all attempts at a table's preparation have the same parties.</summary>

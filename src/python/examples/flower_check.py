@@ -66,6 +66,7 @@ def under_demofl(project: str, model: torch.nn.Module, folder: str) -> Tuple[Any
 
     trainers[0].save_start(f"{folder}/start.safetensors")
     job = ["model=external", f"start={folder}/start.safetensors", "evaluate=false", f"parties={PARTIES}", f"rounds={ROUNDS}"]
+    job.append("on-party-lost=continue")  # as Flower does; by default, four sites would wait for the lost one
     with ExitStack() as stack:
         server = subprocess.Popen(
             [*DEMOFL, "server", "--port=0", f"--folder={folder}/run", "--json", "--exit-with-input", *(f"--set={key}" for key in job)],
@@ -75,7 +76,7 @@ def under_demofl(project: str, model: torch.nn.Module, folder: str) -> Tuple[Any
             for party in range(PARTIES) if event["event"] == "listening" else ():
                 nodes.append(demofl.join(
                     event["address"], FunctionTrainer(partial(train, party), evaluate=trainers[party].evaluate), name=f"party-{party}",
-                    keys=f"{folder}/keys", wait=False, on_event=partial(on_event, party)))
+                    keys=f"{folder}/keys", wait=False, allow_continue=True, on_event=partial(on_event, party)))
                 stack.callback(nodes[-1].stop)
         if server.wait() != 0:
             raise SystemExit("The run failed.")

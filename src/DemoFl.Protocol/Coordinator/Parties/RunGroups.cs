@@ -25,9 +25,9 @@ internal sealed class RunGroups(PartyRecord record)
     public RecordedParty[] Incomplete(Func<NodeId, bool> isThere) =>
         [.. _groups.Where(group => !IsWhole(group, isThere)).SelectMany(group => group)];
 
-    /// <summary>The absent parties if every group lacks one; otherwise none.</summary>
-    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) =>
-        Array.Exists(_groups, group => IsWhole(group, isThere))
+    /// <summary>The absent parties if every group lacks one, or if the run waits for all groups; otherwise none.</summary>
+    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere, bool awaitsAll) =>
+        !awaitsAll && Array.Exists(_groups, group => IsWhole(group, isThere))
             ? []
             : [.. _groups.SelectMany(group => group).Select(party => party.Node).Where(party => !isThere(party))];
 

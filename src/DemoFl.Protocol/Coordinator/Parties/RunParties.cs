@@ -118,7 +118,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     public bool Includes(NodeId party) => _record.Parties.Any(recorded => recorded.Node == party);
 
     /// <inheritdoc cref="RunGroups.Missing"/>
-    public ImmutableArray<NodeId> MissingFromGroups(Func<NodeId, bool> isThere) => _groups.Missing(isThere);
+    public ImmutableArray<NodeId> MissingFromGroups(Func<NodeId, bool> isThere, bool awaitsAll) => _groups.Missing(isThere, awaitsAll);
 
     /// <summary>Gives the newcomers groups of their own, once they are k. One who joined an earlier group would be exposed.</summary>
     public void GroupNewcomers(Func<NodeId, bool> isEligible, List<CoordinatorEffect> effects)
