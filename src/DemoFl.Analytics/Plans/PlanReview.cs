@@ -212,7 +212,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             { Missing: not [] } => "the remaining",
             _ => "all",
         };
-        return $"The analyst, the server's users and {quantifier} {_plan.Sites.Length} sites get exact totals "
+        string readers = _plan.Project is null ? "The analyst, the server's users" : "The project's analysts, administrators";
+        return $"{readers} and {quantifier} {_plan.Sites.Length} sites get exact totals "
             + $"for {PlanWords.Count(offer.Own.Count(), "question")}.";
     }
 

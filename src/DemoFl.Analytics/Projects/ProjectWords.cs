@@ -24,7 +24,7 @@ internal static class ProjectWords
         {
             Answers =
                 $"Until {scope.Ends:O}, {analysts} can start {WorkOf(scope)} in {terms.Name} unasked. "
-                + $"The server's users get totals of {sites} sites.{pair}{curves}",
+                + $"They and administrators get totals of {sites} sites.{pair}{curves}",
             Also = $"{waiting} You can narrow or end the project at any time.",
         };
         string[] details =
