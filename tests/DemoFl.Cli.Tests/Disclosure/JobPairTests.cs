@@ -236,7 +236,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Environment.GetEnvironmentVariable(variable) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     private static bool TellsOfRows(Ask request) =>
-        request.Summary!.Worst.Risk == Risk.High && Says(request, @"differs? (in|by) (fewer|as few)|changed in as few|expose a few");
+        request.Summary!.Worst.Risk == Risk.High && Says(request, @"differs? (in|by) (fewer|as few|one person)|changed in as few|expose a few");
 
     internal static bool TellsOfSites(Ask request) =>
         request.Summary!.Worst.Risk >= Risk.Medium && Says(request, "sites differ from an earlier|site that has joined or left");
@@ -290,9 +290,9 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         bool followsAdvice = seed % 3 == 0;
         bool isTold = false;
         bool hasResult = await consortium.RunAsync(second, after, Approves);
-        if (isOfRows && second == JobKind.Training)
+        if (isOfRows && second == JobKind.Training && first != JobKind.Training)
         {
-            // Built-in training is not held back. Its means get noise, and are then not logged as exact.
+            // Built-in training is held back only after other training. Its means get noise, and are then not logged as exact.
             return hasResult && consortium.Answered.Length == answered ? null : $"the means are exact, or it fails: {consortium.Reason}";
         }
 

@@ -94,7 +94,7 @@ internal static class RequestRatings
 
     public static RequestSummary OfFit(string[] columns, string[] exposed) =>
         new(
-            OfChangedSites($"The sites differ from an earlier job's by {RequestWords.List(exposed, words: 3)}."),
+            OfChangedSites($"With an earlier job, this one can isolate {RequestWords.List(exposed, words: 3)}."),
             DisclosurePreview.Uncounted,
             columns,
             ModelRecipients
