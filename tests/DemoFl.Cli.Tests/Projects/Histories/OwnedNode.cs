@@ -158,7 +158,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
             while (job.NextRound() is var (order, content))
             {
                 var (reader, answer) = await ComputeAsync(job, order, new Content(content, new PartyNode(_joined!)));
-                bool hasRows = answer is not BlankAnswer && answer.Exemption != LogExemption.NoData;
+                bool hasRows = answer is not BlankAnswer && answer.Exemption is not (LogExemption.NoData or LogExemption.Rating);
                 if (hasRows)
                 {
                     _read.TryAdd(reader, table);

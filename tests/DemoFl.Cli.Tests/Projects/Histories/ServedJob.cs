@@ -64,7 +64,7 @@ internal sealed class ServedJob(Step step, Relay.Job job, JobOffer offer, string
         if (PlanState.Find(_state!.Content) is { Parties: [] } rollCall)
         {
             long[] positions = [.. rollCall.Plan.Sites.Select(site => Array.IndexOf(_ids, OwnedNode.IdOf(site)) + 1L)];
-            new ExactAnswer(positions).Write(sum, lanes);
+            new ExactAnswer([.. positions, .. new long[order.Length - positions.Length]]).Write(sum, lanes);
         }
         else
         {
