@@ -144,6 +144,7 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
         return new RarePersons(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, MinRows)
         {
             Inputs = rows.Train,
+            IsSampled = job.SamplesParties,
             HeldOut = TargetCensus.TargetsOf(rows.Test),
         };
     }

@@ -25,7 +25,7 @@ internal static class JobRequests
         var brief = offer.Brief;
         var texts = EnforcedSettings(offer);
         string[] columns = [.. offer.Terms.Table?.Schema.Fields.Select(field => field.Name) ?? []];
-        const string Persons = "Up to all persons in the dataset, which is not read before you approve";
+        const string Persons = "Up to all persons in the dataset, from which nothing leaves before you approve";
         var summary = new RequestSummary(WorstOf(offer), Persons, columns, AnswersOf(offer));
         string id = IdOf(offer, service);
         string run = offer.Run.ToString();

@@ -3,6 +3,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;
@@ -161,7 +162,10 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
         var written = dataset.LastWrite();
         if (written != _written)
         {
-            _hasLostRows = _rows is null || ReadOrNull(CancellationToken.None) is not { } present || !_rows.AreAllIn(present);
+            // The file may be in the middle of an export, so a later round looks again.
+            var present = ReadOrNull(CancellationToken.None)
+                ?? throw new NoAnswerException("its dataset has changed, and cannot be read now") { Cause = DeclineCause.Failed };
+            _hasLostRows = _rows is null || !_rows.AreAllIn(present);
             _written = written;
         }
 

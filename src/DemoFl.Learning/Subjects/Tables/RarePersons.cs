@@ -31,6 +31,9 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
     /// <summary>The targets of the held-out rows.</summary>
     public float[] HeldOut { get; init; } = [];
 
+    /// <summary>Whether a round may have only some of the sites, so that the totals of all do not clear a class.</summary>
+    public bool IsSampled { get; init; }
+
     /// <summary>Returns if the site may answer a round that makes the model.</summary>
     /// <param name="totals">The result of the <see cref="TargetCensus"/>; empty if the job has had none.</param>
     /// <param name="parties">The number of the round's parties.</param>
@@ -64,7 +67,8 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
         long[] heldOut = TargetCensus.Count(task.Objective, HeldOut, persons: null);
         foreach (var (cell, count) in own.Index())
         {
-            bool isRare = pooled is null ? count + heldOut[cell] <= MostUncounted : pooled[cell] < minRows;
+            bool isRareInTotal = pooled?[cell] < minRows;
+            bool isRare = isRareInTotal || ((pooled is null || IsSampled) && count + heldOut[cell] <= MostUncounted);
             if (count == 0 || count >= minRows || !isRare || (task.Objective.IsRegression && cell != TargetCensus.NonZero))
             {
                 continue;
@@ -72,11 +76,14 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
 
             string value = task.Objective.IsRegression ? "a value other than 0" : Quoted(LabelOf(cell));
             string who = count == 1 ? "One of your persons has" : $"{count} of your persons have";
-            string total = pooled is null ? "this job does not count the other sites'" : $"all sites together have fewer than {minRows}";
+
+            // The totals are rounded down.
+            string have = minRows % SmallestCount.Usual == 0 ? "have" : "may have";
+            string total = isRareInTotal ? $"all sites together {have} fewer than {minRows}" : "the other sites of a round may have none";
             yield return new Finding(
                 $"{who} {value} in {Quoted(task.Target.Name)}, and {total}. "
                     + "The model can show their other columns to everyone who gets it.",
-                pooled is null
+                !isRareInTotal
                     ? "Deny, unless you know that the other sites have such persons too."
                     : "Deny, and ask for broader classes, more sites or differential privacy.",
                 Key: $"class {cell} {count}"
