@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using DemoFl.Diagnostics;
-using DemoFl.Learning;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 

@@ -73,7 +73,12 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
         return true;
 
         Decision Narrowed(Decision found) =>
-            found with { Narrowed = scope, InheritsNarrowing = false, AcceptsMediumRisk = scope.Risk == Risk.Medium };
+            found with
+            {
+                Narrowed = scope,
+                InheritsNarrowing = false,
+                AcceptsMediumRisk = scope.Risk == Risk.Medium,
+            };
 
         Decision? NarrowedUnlessApproved(Decision? found)
         {

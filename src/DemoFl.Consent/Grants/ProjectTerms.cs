@@ -41,10 +41,8 @@ internal sealed record ProjectTerms(
 
     /// <summary>The owner's request, without its details. It has the same ID at every site.</summary>
     [JsonIgnore]
-    public Ask Request => new(AskKind.Project, Text, $"The project {Name}")
-    {
-        Disclosures = Scope.Risk == Risk.Medium ? [MediumRisk] : null,
-    };
+    public Ask Request =>
+        new(AskKind.Project, Text, $"The project {Name}") { Disclosures = Scope.Risk == Risk.Medium ? [MediumRisk] : null };
 
     /// <summary>The terms at a site. A medium risk holds only if its owner has set it, or her request has warned of it.</summary>
     public ProjectScope ScopeUnder(Decision decision)

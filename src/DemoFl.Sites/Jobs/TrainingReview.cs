@@ -3,7 +3,6 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
-using DemoFl.Protocol;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;

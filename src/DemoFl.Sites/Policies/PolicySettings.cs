@@ -77,10 +77,11 @@ internal static class PolicySettings
             (p, v) => p with { Layouts = v }
         ),
         PolicySetting.Truth("hybrid-keys", "has no effect, because key agreement is always post-quantum (ML-KEM)", (p, _) => p),
-        PolicySetting.Truth(
-            "fixed-parties",
-            "accept training only with on-party-lost wait or an epsilon",
-            (p, b) => p with { FixedParties = b }
+        PolicySetting.Truth("fixed-parties", "accept training only with on-party-lost wait or an epsilon", (p, b) =>
+            p with
+            {
+                FixedParties = b,
+            }
         ),
         PolicySetting.Truth("signed-code", "has no effect, because a round must always sign the terms of its training code", (p, _) => p),
         PolicySetting.Integer("min-leaders", 1, 15, "minimum number of leaders", (p, n) => p with { MinLeaders = (int)n }),

@@ -134,8 +134,8 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
             await using var service = await FolderService.StartAsync(_folder["hub"]);
             foreach (int i in Enumerable.Range(0, 3))
             {
-                string line = $"node --stay --train-unasked --allow trees --allow statistics --parts 3 --index {i} "
-                    + $"--name site-{i} --server";
+                string line =
+                    $"node --stay --train-unasked --allow trees --allow statistics --parts 3 --index {i} " + $"--name site-{i} --server";
                 _ = console.Start([
                     .. line.Split(' '),
                     $"{service.Server.Address}",

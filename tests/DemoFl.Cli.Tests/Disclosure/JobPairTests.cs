@@ -236,7 +236,8 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         Environment.GetEnvironmentVariable(variable) is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     private static bool TellsOfRows(Ask request) =>
-        request.Summary!.Worst.Risk == Risk.High && Says(request, @"differs? (in|by) (fewer|as few|one person)|changed in as few|expose a few");
+        request.Summary!.Worst.Risk == Risk.High
+        && Says(request, @"differs? (in|by) (fewer|as few|one person)|changed in as few|expose a few");
 
     internal static bool TellsOfSites(Ask request) =>
         request.Summary!.Worst.Risk >= Risk.Medium && Says(request, "sites differ from an earlier|site that has joined or left");

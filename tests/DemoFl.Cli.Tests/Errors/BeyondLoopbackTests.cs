@@ -20,7 +20,14 @@ public sealed class BeyondLoopbackTests : FolderTests
         // The job is read after the check.
         await AssertSaysAsync([.. line, "--trust-on-first-use", "--set", $"start={Folder["lost"]}"], "lost");
         using var key = IdentityKey.Create();
-        var open = new ServerSettings { Address = IPAddress.Any, Insecure = true, Key = key, Trust = new FirstUseTrust(), Folder = "." };
+        var open = new ServerSettings
+        {
+            Address = IPAddress.Any,
+            Insecure = true,
+            Key = key,
+            Trust = new FirstUseTrust(),
+            Folder = ".",
+        };
         ReadyServer.Require(open with { Trust = new RosterTrust(Roster.Empty) });
     }
 

@@ -43,7 +43,9 @@ public sealed class RowGuaranteeTests : FolderTests
     public async Task Institution_WithAnEpsilon_StartsOnlyOnceItsOwnerAcceptsSeveralRowsOfAPerson(string kind)
     {
         // The ports are taken, so the institution ends before it would call its peers.
-        using TcpListener a = new(IPAddress.Loopback, 0), b = new(IPAddress.Loopback, 0), c = new(IPAddress.Loopback, 0);
+        using TcpListener a = new(IPAddress.Loopback, 0),
+            b = new(IPAddress.Loopback, 0),
+            c = new(IPAddress.Loopback, 0);
         TcpListener[] taken = [a, b, c];
         Array.ForEach(taken, port => port.Start());
         foreach (char name in "abc")

@@ -1,5 +1,4 @@
 using System.Net;
-using DemoFl.Hosting.Remote;
 using DemoFl.Jobs;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;

@@ -2,7 +2,6 @@ using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Cli.Tests.Projects;
 using DemoFl.Consent;
-using DemoFl.Hosting.Remote;
 
 namespace DemoFl.Cli.Tests.Training;
 

@@ -47,9 +47,10 @@ public sealed class ModelAuditTests(ITestOutputHelper output)
         var route = Routes["a few in the total"];
         var auditor = new ModelAuditor(seed: 1, route.Lacking)
         {
-            Tamper = stored => PlanState.In(stored.Content) is { Differences.Open: [_, ..] pairs } state
-                ? (state with { Differences = new([], pairs) }).ToState()
-                : stored,
+            Tamper = stored =>
+                PlanState.In(stored.Content) is { Differences.Open: [_, ..] pairs } state
+                    ? (state with { Differences = new([], pairs) }).ToState()
+                    : stored,
         };
 
         Assert.Equal(ModelSecrets.Outcome, await auditor.RunAsync(route.Probes));
@@ -84,7 +85,16 @@ public sealed class ModelAuditTests(ITestOutputHelper output)
 
     private static ModelProbe Draw(Random random)
     {
-        string[][] models = [["arm"], ["arm", "age"], ["arm", "age", "gap"], ["arm", "near"], OfLoad.Terms, OfLoad.Terms, ["local"]];
+        string[][] models =
+        [
+            ["arm"],
+            ["arm", "age"],
+            ["arm", "age", "gap"],
+            ["arm", "near"],
+            OfLoad.Terms,
+            OfLoad.Terms,
+            ["local"],
+        ];
         return new ModelProbe(random.Next(2) == 0, models[random.Next(models.Length)], random.Next(3) == 0 ? "gap" : null);
     }
 

@@ -108,12 +108,13 @@ internal sealed class ModelAuditor(int seed, params int[] lacking)
             CreateVector.Dense(rows.Length, row => row == 0 ? 1.0 : 0),
             CreateVector.Dense(rows.Length, row => double.IsNaN(rows[row]["gap"]) ? 1.0 : 0),
         ];
-        return sets.Where(set => set[0] == 1 && set.Sum() < MinRows).Any(set =>
-        {
-            var factors = products.EigenVectors * inverse * products.EigenVectors.Transpose() * weights.TransposeThisAndMultiply(set);
-            double mean = factors.DotProduct(values) / set.Sum();
-            return ((weights * factors) - set).L2Norm() < 1e-4 && Math.Abs(mean - rows[0]["died"]) < 0.01;
-        });
+        return sets.Where(set => set[0] == 1 && set.Sum() < MinRows)
+            .Any(set =>
+            {
+                var factors = products.EigenVectors * inverse * products.EigenVectors.Transpose() * weights.TransposeThisAndMultiply(set);
+                double mean = factors.DotProduct(values) / set.Sum();
+                return ((weights * factors) - set).L2Norm() < 1e-4 && Math.Abs(mean - rows[0]["died"]) < 0.01;
+            });
     }
 
     /// <summary>

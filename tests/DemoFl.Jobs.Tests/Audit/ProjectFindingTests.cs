@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Audit;
@@ -46,7 +45,15 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
     [Fact]
     public async Task Ask_OnlyTheOtherSitesPersonsAreLeftOutAgain_AsksAboutTheOwn()
     {
-        var project = ProjectWith((site, row) => (site, row) switch { (0, < 2) => "a", (1, < 20) => "ab", _ => "" });
+        var project = ProjectWith(
+            (site, row) =>
+                (site, row) switch
+                {
+                    (0, < 2) => "a",
+                    (1, < 20) => "ab",
+                    _ => "",
+                }
+        );
         await project.AskAsync(Overall);
         await project.AskAsync(ByA);
         Assert.Empty(project.Approved);

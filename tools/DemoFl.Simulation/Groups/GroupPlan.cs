@@ -46,11 +46,21 @@ internal sealed record GroupPlan(GroupHistory History, GroupAttack Attack)
         (Attack, message) switch
         {
             (GroupAttack.DropsOneParty, ServerMessage.PartiesExpected { Round.Value: > 1, Absent.IsEmpty: true } m) =>
-                [m with { Absent = [victim] }, new ServerMessage.ReleaseAsked(m.Round, Attempt.First)],
+            [
+                m with
+                {
+                    Absent = [victim],
+                },
+                new ServerMessage.ReleaseAsked(m.Round, Attempt.First),
+            ],
             (GroupAttack.Regroups, ServerMessage.RoundOpened { Spec: { Round.Value: > 1, HasGroups: true } round }) =>
-                [Restated(round, round.Groups.Skip(1).Append(round.Groups[0]))],
+            [
+                Restated(round, round.Groups.Skip(1).Append(round.Groups[0])),
+            ],
             (GroupAttack.StatesSmallGroups, ServerMessage.RoundOpened { Spec: { HasGroups: true } round }) =>
-                [Restated(round, Enumerable.Range(0, round.Groups.Count))],
+            [
+                Restated(round, Enumerable.Range(0, round.Groups.Count)),
+            ],
             _ => [message],
         };
 

@@ -18,7 +18,9 @@ internal sealed class UniquePairs(string name, Study study, Func<StudyRows> rows
     private StudyRows Rows => field ??= rows();
 
     private IEnumerable<ModelAnalysis> Models =>
-        new Analysis?[] { study.Analysis, study.Analysis.Propensity?.Model }.OfType<ModelAnalysis>().Where(model => model.ExposesPairs);
+        new Analysis?[] { study.Analysis, study.Analysis.Propensity?.Model }
+            .OfType<ModelAnalysis>()
+            .Where(model => model.ExposesPairs);
 
     /// <summary>In a project, each finding is void if the sites' total of its cell has a second person.</summary>
     public IEnumerable<DisclosureFinding> Find()

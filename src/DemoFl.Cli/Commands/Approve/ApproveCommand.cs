@@ -98,7 +98,10 @@ internal sealed class ApproveCommand(bool isForJobs)
             outcomes = outcomes.Append("You had ended this project, and it is now open again. `demofl node project NAME --end` ends it.");
         }
 
-        return decided with { Outcomes = [.. outcomes] };
+        return decided with
+        {
+            Outcomes = [.. outcomes],
+        };
     }
 
     /// <summary>The sections of an ended job keep its number. Only a revocation concerns them all.</summary>
