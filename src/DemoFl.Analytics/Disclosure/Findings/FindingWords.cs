@@ -166,8 +166,8 @@ internal static class FindingWords
             ),
             FindingKind.OtherEdges => new(
                 Risk.Medium,
-                $"These curves divide the times otherwise than earlier ones. Together they can show a single person's {columns}, without "
-                    + "name or site.",
+                $"These curves divide the times otherwise than earlier ones. Together they can show one person's {columns}, without "
+                    + "name or site. Your approval covers later ones.",
                 "Approve if you would publish exact curves. Otherwise deny, and ask for the earlier curves' time."
             ),
             FindingKind.OwnEstimate => new(

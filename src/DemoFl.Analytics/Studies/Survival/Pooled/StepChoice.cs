@@ -13,7 +13,7 @@ internal sealed record PooledSteps(int[] Edges, int[][] Shown, int[][] Counted, 
 
 /// <summary>
 /// Chooses the edges of pooled curves from exact counts, which only the coordinator sees. A new edge lies at least m events from every
-/// edge that the sites have logged, so all curves on a time column together place no event closer than among m others.
+/// edge that the sites have logged, so all curves on a time column together place no event closer than among m persons' times.
 /// </summary>
 internal sealed class StepChoice
 {
