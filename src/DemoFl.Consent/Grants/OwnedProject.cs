@@ -45,7 +45,10 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
         foreach (var earlier in VersionsOf(proposal.Place, terms.Name))
         {
             var allowed = earlier.IsApproved ? terms.Scope.Within(scope.Union(earlier.Scope)) : scope;
-            scope = allowed.NarrowedLike(earlier.Terms.Scope, earlier.Scope);
+
+            // A low risk that she has not set herself is no restriction of hers.
+            var proposed = earlier.Terms.Scope;
+            scope = allowed.NarrowedLike(proposed, proposed.Within(earlier.Decision.Narrowed ?? proposed));
         }
 
         return terms.Scope.IsWithin(scope) ? null : scope;

@@ -83,6 +83,18 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
     }
 
     [Fact]
+    public async Task Ask_OnlySomeOfTheApprovedPersons_AsksAgain()
+    {
+        var project = ProjectWith((site, row) => (site, row) switch { (0, < 2) => "ab", (0, < 9) => "a", _ => "" });
+        await project.AskAsync(Overall);
+        await project.AskAsync(ByA);
+
+        await project.AskAsync("table-one | columns=load | by=b");
+
+        Assert.Equal(2, project.Approved.Count);
+    }
+
+    [Fact]
     public async Task Ask_TheApprovalOfTheSamePersonsBecomesADenial_AsksAgain()
     {
         var project = ProjectWith((site, row) => (site, row) is (0, < 3) ? "ab" : "");
@@ -140,6 +152,8 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
         place.Approvals.Decide(place.Approvals.Find(terms.Request)!, RequestState.Approved);
         var grant = new ProjectGrant(terms, () => place, new("", "", "", ""), TimeProvider.System);
         Assert.False(grant.Accepts(Risk.Medium));
+
+        Assert.Null(OwnedProject.InheritedScope(new Section(place, (terms with { Purpose = "Again" }).Request)));
 
         var owned = OwnedProject.Find(place, grant.Id)!;
         owned.Narrow(ProjectFile.Narrow(terms, owned.Scope, ["max-questions=5"]));

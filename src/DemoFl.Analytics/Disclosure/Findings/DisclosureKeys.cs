@@ -32,11 +32,15 @@ internal static class DisclosureKeys
     /// <summary>A person's own value. The column's digest ties the row's number to one version of the table.</summary>
     public static string Value(int row, string column, ulong digest) => $"The {column} ({digest:x}) of row {row}.";
 
-    /// <summary>A total over a few persons, of whom this is one.</summary>
-    public static string Total(int row, string column, ulong digest) => $"A total of {column} ({digest:x}) with row {row}.";
+    /// <summary>A total over exactly these few persons. One over some of them would reveal more.</summary>
+    public static string Total(int[] rows, string column, ulong digest) =>
+        $"The total of {column} ({digest:x}) over the rows {string.Join(',', rows.Order())}.";
 
-    /// <summary>A person whom the counts of any filters set apart, alone or among a few.</summary>
-    public static string Counted(int row, bool isAlone, ulong digest) => $"A count ({digest:x}) {(isAlone ? "of" : "with")} row {row}.";
+    /// <summary>
+    /// A person whom the counts of any filters set apart among this many. Each further filter lowers that number a little, so only its
+    /// power of two counts.
+    /// </summary>
+    public static string Counted(int row, int among, ulong digest) => $"A count ({digest:x}) of 2^{int.Log2(among)} with row {row}.";
 
     /// <summary>A finding about an expression, in any question.</summary>
     public static string Expression(FindingKind kind, string key, IEnumerable<ulong> digests, int persons, int[] rows) =>

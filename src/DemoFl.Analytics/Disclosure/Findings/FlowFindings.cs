@@ -89,7 +89,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         var counted = filters.DistinctBy(filter => (filter.Text, filter.HasFlow));
         var stages = counted.SelectMany(filter => filter.HasFlow ? filter.Stages[1..] : filter.Stages[^1..]);
         BitArray[] sets = [new BitArray(Persons, true), .. stages];
-        return Exposed(sets, minRows).Select(exposed => FindingOf(exposed.Person, exposed.IsAlone, distinct));
+        return Exposed(sets, minRows).Select(exposed => FindingOf(exposed.Person, exposed.Among, distinct));
     }
 
     /// <summary>Compares pairs, because the many categories of a plan give every person of a small site a high leverage.</summary>
@@ -108,7 +108,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             foreach (var filter in distinct)
             {
                 var differences = BetweenStagesAnd(group, filter, minRows);
-                foreach (var found in differences.SelectMany(few => few.Select(person => FindingOf(person, few is [_], [filter]))))
+                foreach (var found in differences.SelectMany(few => few.Select(person => FindingOf(person, few.Length, [filter]))))
                 {
                     yield return found;
                 }
@@ -116,7 +116,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         }
     }
 
-    private DisclosureFinding FindingOf(int person, bool isAlone, Filter[] filters)
+    private DisclosureFinding FindingOf(int person, int among, Filter[] filters)
     {
         string[] sources = [.. filters.Select(filter => filter.Source)];
         string[] columns = [.. filters.SelectMany(filter => filter.Columns).Distinct()];
@@ -125,12 +125,12 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
         {
             Rows = [row],
             Key = DisclosureKeys.CloseFlows(row),
-            Covers = [DisclosureKeys.Counted(row, isAlone, filters[0].Digest)],
+            Covers = [DisclosureKeys.Counted(row, among, filters[0].Digest)],
         };
     }
 
     /// <summary>The persons whose leverage in these sets is that of a group of fewer than m.</summary>
-    private IEnumerable<(int Person, bool IsAlone)> Exposed(BitArray[] sets, int minRows)
+    private IEnumerable<(int Person, int Among)> Exposed(BitArray[] sets, int minRows)
     {
         var atoms = AtomsOf(sets);
         var projection = new Projection(GramOf(sets));
@@ -140,7 +140,7 @@ internal sealed class FlowFindings(WeightLog log, OwnerTable table, Cancellation
             let leverage = projection.LeverageOf(MembershipsOf(atom[0], sets))
             where leverage > limit
             from person in atom
-            select (person, leverage >= Projection.MaxLeverage);
+            select (person, (int)Math.Ceiling(Projection.MaxLeverage / leverage));
     }
 
     /// <summary>The groups of persons that no set divides.</summary>

@@ -122,21 +122,15 @@ internal sealed class LinearFindings(
         {
             Rows = rows,
             Pairs = found[0].Pairs,
-            Covers = [.. found.SelectMany(CoversOf)],
+            Covers = [.. found.Select(CoverOf)],
         };
     }
 
-    /// <summary>An approval of a person's own value also covers a total that has it.</summary>
-    private IEnumerable<string> CoversOf(Exposure exposure)
+    private string CoverOf(Exposure exposure)
     {
         string column = exposure.Column;
         ulong digest = table.DigestOf(asked.SelectMany(question => question.Columns).First(field => field.Value == column).Key);
-        if (exposure.Row is { } own)
-        {
-            return [DisclosureKeys.Value(own, column, digest), DisclosureKeys.Total(own, column, digest)];
-        }
-
-        return exposure.Members.Select(row => DisclosureKeys.Total(row, column, digest));
+        return exposure.Row is { } own ? DisclosureKeys.Value(own, column, digest) : DisclosureKeys.Total(exposure.Members, column, digest);
     }
 
     /// <summary>
