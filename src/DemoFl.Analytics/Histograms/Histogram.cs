@@ -111,7 +111,8 @@ internal sealed class Histogram : IRoundSubject
             if (MinRows is { } fewest)
             {
                 var merged = Merged(current, counts, persons, fewest) with { MinRows = fewest };
-                return merged.Counts is [] ? merged with { Edges = [], Counts = [counts[..^1].Sum(), counts[^1]] } : merged;
+                long[] unbinned = [counts[..^1].Sum(), counts[^1]];
+                return merged.Counts is [] ? merged with { Edges = [], Counts = unbinned } : merged;
             }
 
             // For a nearly empty column, the number of sites would show that a single person has a value.

@@ -63,7 +63,11 @@ internal sealed record PooledDifferences(ulong[] Open, ulong[] Hidden)
     }
 
     /// <summary>The verdicts on the total of each open pair.</summary>
-    public PooledDifferences After(long[] counts, int minRows) => new([], [.. Open.Where((_, index) => counts[index] >= minRows)]);
+    public PooledDifferences After(long[] counts, int minRows)
+    {
+        var hidden = Open.Where((_, index) => counts[index] >= minRows);
+        return new([], [.. hidden]);
+    }
 
     private static void Add(long[] words, ulong pair, long times)
     {

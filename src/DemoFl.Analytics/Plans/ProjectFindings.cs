@@ -54,7 +54,8 @@ internal sealed class ProjectFindings(PlanOffer offer, OwnerTableSource source)
 
     private HashSet<string> ReadAccepted()
     {
-        var ofProject = source.Project?.ApprovedPlans().Where(plan => StudyPlan.Find(plan.Terms)?.Project == offer.Plan.Project) ?? [];
+        var approved = source.Project?.ApprovedPlans() ?? [];
+        var ofProject = approved.Where(plan => StudyPlan.Find(plan.Terms)?.Project == offer.Plan.Project);
         return [.. ofProject.SelectMany(plan => plan.Disclosures ?? [])];
     }
 }

@@ -102,8 +102,10 @@ internal static class IsolationTest
             long[] words = Differences(rows, a, b, study.MinRows);
             if (crossed.Contains(a.Key) && crossed.Contains(b.Key))
             {
-                var (inOne, inOther) = (rows.ReaderOf(a), rows.ReaderOf(b));
-                words[0] += (long)rows.CountUnits(row => inOne(row) == 1 && inOther(row) == 1, limit: 2) << DifferenceBits;
+                var inOne = rows.ReaderOf(a);
+                var inOther = rows.ReaderOf(b);
+                long inBoth = rows.CountUnits(row => inOne(row) == 1 && inOther(row) == 1, limit: 2);
+                words[0] += inBoth << DifferenceBits;
             }
 
             return words;

@@ -10,14 +10,17 @@ internal static class PartyLossKey
     public const string UnusedDeadline =
         "party-deadline is set, but the job waits for no party. Leave it out, or set on-party-lost to groups or wait.";
 
+    private const string Meaning =
+        "groups: sums cover whole groups of at least k-min sites, and training goes on without a lost site's group; wait: all sites are "
+        + "one group; continue: training goes on without only that site, which can reveal its update, so each owner is asked; "
+        + "auto: wait for exact fits, for trees and if the job sets k-min to parties, and otherwise groups, locally only with "
+        + "party-deadline";
+
     /// <summary>The written value; null for <c>auto</c>.</summary>
     public static readonly JobSetting<PartyLossPolicy?> Setting = JobSetting.Choice<PartyLossPolicy?>(
         "on-party-lost",
         "auto",
-        "groups: sums cover whole groups of at least k-min sites, and training goes on without a lost site's group; wait: all sites are "
-            + "one group; continue: training goes on without only that site, which can reveal its update, so each owner is asked; "
-            + "auto: wait for exact fits, for trees and if the job sets k-min to parties, and otherwise groups, locally only with "
-            + "party-deadline",
+        Meaning,
         [("auto", null), ("groups", PartyLossPolicy.Groups), ("wait", PartyLossPolicy.Wait), ("continue", PartyLossPolicy.Continue)]
     );
 

@@ -68,7 +68,8 @@ internal sealed class TrainingRows
         string[] columns;
         using (var header = table.Open(task.Schema, fields))
         {
-            columns = [.. fields.Select(field => header.ColumnOf(field) is [_, ..] name ? name : task.Schema.Fields[field].Name)];
+            string NameOf(int field) => header.ColumnOf(field) is [_, ..] name ? name : task.Schema.Fields[field].Name;
+            columns = [.. fields.Select(NameOf)];
         }
 
         Persons? persons = null;
@@ -122,7 +123,8 @@ internal sealed class TrainingRows
     public static TrainingRows OfExamples(IEnumerable<Dataset> parts, CancellationToken cancellation)
     {
         var hashes = parts.SelectMany(part => RowSplit.HashesOf(part));
-        return new TrainingRows(target: "", ["example"], hashes.Select(hash => new Row([hash], IsUsed: true)), () => null, cancellation);
+        var rows = hashes.Select(hash => new Row([hash], IsUsed: true));
+        return new TrainingRows(target: "", ["example"], rows, () => null, cancellation);
     }
 
     /// <summary>Whether a later version still has each of these rows unchanged.</summary>

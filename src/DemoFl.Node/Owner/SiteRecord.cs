@@ -135,7 +135,8 @@ internal sealed class SiteRecord : ISiteRecord
             { Kind: FitKind.Fixed } => SiteSetKind.Fixed,
             _ => SiteSetKind.Invited,
         };
-        var set = new SiteSet(RunOf(fit.Run), fit.Sites.Select(SiteOf), kind, fit.KMin) { Groups = new(fit.Groups ?? []) };
+        var sites = fit.Sites.Select(SiteOf);
+        var set = new SiteSet(RunOf(fit.Run), sites, kind, fit.KMin) { Groups = new(fit.Groups ?? []) };
         return fit.Groups is null || fit.Groups.Length == set.Sites.Count ? set : throw new FormatException("A site lacks its group.");
     }
 

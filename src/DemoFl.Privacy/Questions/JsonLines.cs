@@ -14,7 +14,8 @@ internal static class JsonLines
     /// <exception cref="InvalidDataException">The file is damaged, or has lost entries while a node used it.</exception>
     public static List<T> Read<T>(string path, JsonTypeInfo<T> type, out int length)
     {
-        var lines = SharedLogs.Parse<Lines<T>>(path, SharedLogs.HasLinesOf, (bytes, earlier) => Parse(bytes.Span, path, type, earlier));
+        Lines<T> Extend(ReadOnlyMemory<byte> bytes, Lines<T>? earlier) => Parse(bytes.Span, path, type, earlier);
+        var lines = SharedLogs.Parse<Lines<T>>(path, SharedLogs.HasLinesOf, Extend);
         length = lines.Length;
         return [.. lines.Entries];
     }

@@ -30,8 +30,11 @@ internal sealed class GroupCuts
     }
 
     /// <summary>The sites of all combinations that cover fewer than k.</summary>
-    public IEnumerable<NodeId> Exposed(int k) =>
-        _ends.GroupBy(site => site.Value, site => site.Key).Where(edges => !HasPaths(edges.Key, k)).SelectMany(edges => edges);
+    public IEnumerable<NodeId> Exposed(int k)
+    {
+        var parallel = _ends.GroupBy(site => site.Value, site => site.Key);
+        return parallel.Where(edges => !HasPaths(edges.Key, k)).SelectMany(edges => edges);
+    }
 
     /// <summary>Whether two vertices have so many edge-disjoint paths, by augmenting a flow (Ford and Fulkerson).</summary>
     private bool HasPaths((int From, int To) ends, int count)

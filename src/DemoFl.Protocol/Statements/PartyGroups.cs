@@ -10,7 +10,8 @@ internal static class PartyGroups
     public static IEnumerable<(NodeId Site, int Group)> Split(IReadOnlyCollection<NodeId> sites, int k)
     {
         long groups = Math.Max(1, sites.Count / k);
-        return sites.OrderBy(site => site.Value).Select((site, index) => (site, (int)(index * groups / sites.Count)));
+        var ordered = sites.OrderBy(site => site.Value);
+        return ordered.Select((site, index) => (site, (int)(index * groups / sites.Count)));
     }
 
     /// <summary>The group of one of a request's parties, sorted by id. Fixed parties without groups are one group.</summary>

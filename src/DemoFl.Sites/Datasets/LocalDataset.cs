@@ -113,7 +113,9 @@ internal sealed class LocalDataset : NodeDataset
     public bool IsTable => _source.IsTable;
 
     /// <summary>Whether the data is a file or a folder that can be read twice, unlike a pipe or synthetic data.</summary>
-    public bool IsStored => _source.Place is { } place && (Directory.Exists(place) || new FileInfo(place) is { Exists: true, Length: > 0 });
+    public bool IsStored => _source.Place is { } place && (Directory.Exists(place) || HasContent(place));
+
+    private static bool HasContent(string file) => new FileInfo(file) is { Exists: true, Length: > 0 };
 
     /// <summary>Hashes the present rows of all parties together, in a job's columns if the node knows them.</summary>
     public TrainingRows ReadRows(int party, JobTerms job, CancellationToken cancellation)

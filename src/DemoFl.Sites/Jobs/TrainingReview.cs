@@ -46,7 +46,8 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
         using var scope = _gate.EnterScope();
         if ((current.Terms.Table?.Text, current.Terms.Noise) != (_job.Terms.Table?.Text, _job.Terms.Noise))
         {
-            (_hasRead, _isRecorded) = (false, false);
+            _hasRead = false;
+            _isRecorded = false;
         }
 
         _job = current;

@@ -64,7 +64,11 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
         return new SpreadRecord(parties, countBits, targetUnit, grids);
     }
 
-    public ValueList<int> Census(int classes) => new([.. Enumerable.Range(0, classes).Select(_ => _log.Read7BitEncodedInt())]);
+    public ValueList<int> Census(int classes)
+    {
+        int[] persons = [.. Enumerable.Range(0, classes).Select(_ => _log.Read7BitEncodedInt())];
+        return new(persons);
+    }
 
     /// <summary>The base score, and a result for each feature that has a grid.</summary>
     public (float Base, FeatureBins?[] Features) Bins(ImmutableArray<ICellGrid?> grids) =>

@@ -26,7 +26,9 @@ def test_an_address_that_other_users_can_reach_warns(address, mode, trust, warni
 @pytest.mark.skipif(not callers.can_identify(), reason="needs Linux's tables of sockets")
 def test_a_port_answers_only_its_own_user_unless_all_are_trusted(serve, monkeypatch):
     trainer = FunctionTrainer(lambda parameters, plan: demofl.Update(parameters, 10, 0.0, 0, 0))
-    guarded, trusting, model = serve(trainer), serve(trainer, trust_users=True), {"w": np.ones(2, np.float32)}
+    guarded = serve(trainer)
+    trusting = serve(trainer, trust_users=True)
+    model = {"w": np.ones(2, np.float32)}
     assert guarded.train(model)[1].sample_count == 10
 
     another_user = os.geteuid() + 1

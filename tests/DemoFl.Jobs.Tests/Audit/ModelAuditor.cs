@@ -160,7 +160,10 @@ internal sealed class ModelAuditor(int seed, params int[] lacking)
             if (row == 0)
             {
                 // An early death or a long survival has a large residual.
-                (own["days"], own["load"], own["age"], own["near"]) = (run == 1 ? 5 : 950, Loads[run], 89, 90);
+                own["days"] = run == 1 ? 5 : 950;
+                own["load"] = Loads[run];
+                own["age"] = 89;
+                own["near"] = 90;
             }
 
             return own;

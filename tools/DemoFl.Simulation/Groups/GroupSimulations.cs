@@ -110,7 +110,8 @@ internal sealed class SimulatedGroups(ulong seed, Trace trace) : ISimulated
         scenario.Groups!.History.Check();
         Tally.Count(outcome.Succeeded ? "jobs that succeeded" : "jobs that were refused or failed");
         var rounds = outcome.Reports.OfType<CoordinatorEvent.RoundStarted>();
-        if (rounds.Any(round => round.Spec.Groups.Any(group => group > (scenario.Nodes - scenario.LateJoiners) / scenario.Rules.KMin)))
+        int firstGroups = (scenario.Nodes - scenario.LateJoiners) / scenario.Rules.KMin;
+        if (rounds.Any(round => round.Spec.Groups.Any(group => group > firstGroups)))
         {
             Tally.Count("jobs with a group of newcomers");
         }

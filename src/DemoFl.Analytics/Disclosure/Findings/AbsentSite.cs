@@ -65,7 +65,8 @@ internal static class AbsentSite
             return [];
         }
 
-        int[] causes = [.. fields.Where(IsEmpty).Union(filtered.Where(field => !table[field].Distinct().Skip(1).Any()))];
+        var constant = filtered.Where(field => !table[field].Distinct().Skip(1).Any());
+        int[] causes = [.. fields.Where(IsEmpty).Union(constant)];
         return fields.Except(causes).Any() ? [.. causes.Select(table.NameOf).Order(StringComparer.Ordinal)] : [];
 
         bool IsEmpty(int field) => Array.TrueForAll(table[field], double.IsNaN);

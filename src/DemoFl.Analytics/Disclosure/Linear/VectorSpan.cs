@@ -47,7 +47,9 @@ internal sealed class VectorSpan
     {
         int[] places = [.. Enumerable.Range(0, vectors.Count).Select(vector => _products.IndexOf(vectors.DigestOf(vector)))];
         double[][] lower = [.. _products.Values];
-        return Array.ConvertAll(places, i => Array.ConvertAll(places, j => lower[Math.Max(i, j)][Math.Min(i, j)]));
+        return Array.ConvertAll(places, RowOf);
+
+        double[] RowOf(int i) => Array.ConvertAll(places, j => lower[Math.Max(i, j)][Math.Min(i, j)]);
     }
 
     /// <summary>The persons whom some of the vectors may isolate. The sum of a person's rows' leverages bounds their own.</summary>

@@ -118,7 +118,8 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
         {
             using var rows = source.Open(schema, fields);
             rows.TrackPersons(source.Person);
-            var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
+            bool IsOwn(long row) => row % source.Parts == source.Part;
+            var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => IsOwn(row), cancellation);
             _read = (json, table);
             return table;
         }

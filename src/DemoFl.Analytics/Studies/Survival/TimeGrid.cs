@@ -116,7 +116,8 @@ internal sealed record TimeGrid(double Step, double[] Edges)
             return this with { RoundTimes = Multiples(Step * Math.Max(1, Math.Ceiling((round / Step) - 1e-9)), count) };
         }
 
-        var tenths = Multiples(round / 10, 10 * count).Where(time => time < Edges[^1] && Rounding.Search(Edges, time, Error) < 0);
+        var within = Multiples(round / 10, 10 * count).Where(time => time < Edges[^1]);
+        var tenths = within.Where(time => Rounding.Search(Edges, time, Error) < 0);
         return this with { Edges = [.. Edges.Concat(tenths).Order()], RoundTimes = Multiples(round, count) };
     }
 

@@ -58,7 +58,8 @@ internal sealed class DifferencingAttack
         foreach (var row in _rows)
         {
             var (isolated, cosine) = row.Found;
-            table.Add(row.Scene, row.Rule, $"{isolated}", Shown(cosine), Shown(row.Summed), Shown(row.Accuracy), row.Warns ? "yes" : "no");
+            string warns = row.Warns ? "yes" : "no";
+            table.Add(row.Scene, row.Rule, $"{isolated}", Shown(cosine), Shown(row.Summed), Shown(row.Accuracy), warns);
         }
 
         table.Write(output);

@@ -41,7 +41,8 @@ internal sealed record DominantPerson(double Value, double Squares, double Other
 
         double centre = others.Average();
         double extreme = own.MaxBy(value => Math.Abs(value - centre));
-        return new(extreme, own.Sum(value => Square(value - centre)), others.Sum(value => Square(value - centre)), others.Length);
+        double ownSquares = own.Sum(value => Square(value - centre));
+        return new(extreme, ownSquares, others.Sum(value => Square(value - centre)), others.Length);
 
         int PersonOf(int row) => persons?[row] ?? row;
     }

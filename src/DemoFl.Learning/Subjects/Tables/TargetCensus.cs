@@ -39,5 +39,9 @@ internal static class TargetCensus
     public static float[] TargetsOf(Dataset rows) => [.. Enumerable.Range(0, rows.Count).Select(rows.TargetOf)];
 
     /// <summary>The totals for the parties.</summary>
-    public static ValueList<int> Rounded(long[] sums) => new(sums.Select(sum => (int)Math.Clamp(sum, 0, int.MaxValue) / Step * Step));
+    public static ValueList<int> Rounded(long[] sums)
+    {
+        var totals = sums.Select(sum => (int)Math.Clamp(sum, 0, int.MaxValue));
+        return new(totals.Select(total => total / Step * Step));
+    }
 }

@@ -26,10 +26,15 @@ internal sealed class RunGroups(PartyRecord record)
         [.. _groups.Where(group => !IsWhole(group, isThere)).SelectMany(group => group)];
 
     /// <summary>The absent parties if every group lacks one, or if the run waits for all groups; otherwise none.</summary>
-    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere, bool awaitsAll) =>
-        !awaitsAll && Array.Exists(_groups, group => IsWhole(group, isThere))
-            ? []
-            : [.. _groups.SelectMany(group => group).Select(party => party.Node).Where(party => !isThere(party))];
+    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere, bool awaitsAll)
+    {
+        if (!awaitsAll && Array.Exists(_groups, group => IsWhole(group, isThere)))
+        {
+            return [];
+        }
+
+        return [.. _groups.SelectMany(group => group).Select(party => party.Node).Where(party => !isThere(party))];
+    }
 
     /// <summary>The group of each of these parties, as a request states it; none unless the run has several.</summary>
     public ValueList<int> Of(IEnumerable<NodeId> parties)

@@ -33,9 +33,10 @@ internal static class SamplingGroups
         var groupOf = record.Parties.ToDictionary(party => party.Node, party => party.Group);
         var byGroup = draw.Eligible.GroupBy(member => groupOf[member.Node]);
         Member[][] groups = [.. byGroup.Select(members => members.ToArray())];
+        double WeightOf(Member[] group) => group.Average(member => question.Weights.GetValueOrDefault(member.Node, 1));
         var shuffled = question.Weights.IsEmpty
             ? draw.Randomness.Draw(groups, groups.Length)
-            : draw.Randomness.Draw(groups, groups.Length, group => group.Average(m => question.Weights.GetValueOrDefault(m.Node, 1)));
+            : draw.Randomness.Draw(groups, groups.Length, WeightOf);
 
         // Rounding at random keeps the mean share at the job's fraction.
         double uniform = draw.Randomness.Below(int.MaxValue) / (double)int.MaxValue;

@@ -12,7 +12,8 @@ import grpc
 
 _TABLES = ("/proc/net/tcp", "/proc/net/tcp6")
 _ATTEMPTS = 3  # a table that changes while it is read can skip a row
-_USER, _INODE = 7, 9
+_USER = 7
+_INODE = 9
 
 _REFUSAL = "it answers only the user who has started it; run both as one user, or pass trust_users=True or --trust-users"
 

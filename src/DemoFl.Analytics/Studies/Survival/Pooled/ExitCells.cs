@@ -89,7 +89,8 @@ internal sealed class ExitCells(SurvivalOutcome[] causes, RowExpression? by, Tim
         {
             int found = Rounding.Search(grid.Edges, times[row], TiedTimes.Tolerance);
             int kind = 1 + Array.FindIndex(events, happened => happened[row] == 1);
-            return double.IsNaN(groups[row]) ? -1 : IndexOf((int)groups[row], found < 0 ? ~found : found, found >= 0, kind);
+            int interval = found < 0 ? ~found : found;
+            return double.IsNaN(groups[row]) ? -1 : IndexOf((int)groups[row], interval, found >= 0, kind);
         };
     }
 }

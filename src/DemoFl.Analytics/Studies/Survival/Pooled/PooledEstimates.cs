@@ -45,13 +45,15 @@ internal sealed class PooledGroup
         double[] totals = lists.Dequeue();
         double[] median = lists.Dequeue();
         double[] others = lists.Dequeue();
-        _steps = [.. Enumerable.Range(0, causes).Select(_ => lists.Dequeue().Chunk(3).Select(Step.Of).ToArray())];
+        var stored = Enumerable.Range(0, causes).Select(_ => lists.Dequeue());
+        _steps = [.. stored.Select(ofCause => ofCause.Chunk(3).Select(Step.Of).ToArray())];
         _points = [new SurvivalPoint(0, (long)totals[0], default, Survival: 1, Error: 0)];
         foreach (var (step, left) in others.Index())
         {
             long events = _steps.Sum(ofCause => step < ofCause.Length ? ofCause[step].Events : 0);
             var exits = new Exits((long)Math.Max(0, left), events, CensoredAtEnd: 0, EventsAtEnd: 0);
-            _points.Add(new SurvivalPoint(times[step], _points[^1].AtRisk - exits.All, exits, 1, 0) { IsCounted = left >= 0 });
+            var atRisk = _points[^1].AtRisk - exits.All;
+            _points.Add(new SurvivalPoint(times[step], atRisk, exits, 1, 0) { IsCounted = left >= 0 });
         }
 
         double weight = totals[1];
@@ -65,7 +67,8 @@ internal sealed class PooledGroup
 
         Curves = Array.ConvertAll(_steps, ofCause => new SurvivalCurve(PointsOf(ofCause, start: 0), weight));
         var common = Enumerable.Range(0, _steps.Min(ofCause => ofCause.Length));
-        var survivals = common.Select(step => new Step(Events: 0, 1 - _steps.Sum(ofCause => ofCause[step].Estimate), double.NaN));
+        var incidences = common.Select(step => _steps.Sum(ofCause => ofCause[step].Estimate));
+        var survivals = incidences.Select(incidence => new Step(Events: 0, 1 - incidence, double.NaN));
         OfAllCauses = new SurvivalCurve(PointsOf([.. survivals], start: 1), weight);
     }
 
@@ -76,7 +79,11 @@ internal sealed class PooledGroup
     public SurvivalCurve OfAllCauses { get; }
 
     /// <summary>A cause's events at each of its points.</summary>
-    public CauseEvents[] EventsOf(int cause) => [default, .. _steps[cause].Select(step => new CauseEvents(step.Events, 0, 0))];
+    public CauseEvents[] EventsOf(int cause)
+    {
+        var atSteps = _steps[cause].Select(step => new CauseEvents(step.Events, 0, 0));
+        return [default, .. atSteps];
+    }
 
     private static double? Known(double value) => value == PooledEstimates.None ? null : value;
 
@@ -91,6 +98,10 @@ internal sealed class PooledGroup
 
     private sealed record Step(long Events, double Estimate, double Error)
     {
-        public static Step Of(double[] stored) => new((long)stored[0], stored[1], Known(stored[2]) ?? double.NaN);
+        public static Step Of(double[] stored)
+        {
+            double error = Known(stored[2]) ?? double.NaN;
+            return new((long)stored[0], stored[1], error);
+        }
     }
 }

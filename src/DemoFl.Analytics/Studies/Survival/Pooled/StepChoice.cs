@@ -66,7 +66,8 @@ internal sealed class StepChoice
     {
         int[] preferred = EdgesAt(Thinned(chosen).Select(time => PlaceOf(_cells.Grid, time)));
         int[] round = EdgesAt(_cells.Grid.RoundTimes.Select(time => PlaceOf(_cells.Grid, time)).Concat(logged));
-        int[] usable = [.. round.Union(preferred).Where(edge => IsFarFrom(logged, edge)).Union(EdgesAt(agreed)).Order()];
+        var distant = round.Union(preferred).Where(edge => IsFarFrom(logged, edge));
+        int[] usable = [.. distant.Union(EdgesAt(agreed)).Order()];
 
         List<int> edges = [];
         int[][] shown = [.. Groups.Select(_ => new int[_cells.Causes])];
@@ -94,14 +95,29 @@ internal sealed class StepChoice
     }
 
     /// <summary>The edges among some places, apart from time 0.</summary>
-    private static int[] EdgesAt(IEnumerable<int> places) => [.. places.Where(place => place > 1 && place % 2 == 1).Select(at => at / 2)];
+    private static int[] EdgesAt(IEnumerable<int> places)
+    {
+        var atEdges = places.Where(place => place > 1 && place % 2 == 1);
+        return [.. atEdges.Select(place => place / 2)];
+    }
 
-    private static double Sum(double[][][] sums, Curve curve, int from, int to) =>
-        sums[curve.Group][curve.Kind][to + 1] - sums[curve.Group][curve.Kind][from + 1];
+    private static double Sum(double[][][] sums, Curve curve, int from, int to)
+    {
+        double[] cumulated = sums[curve.Group][curve.Kind];
+        return cumulated[to + 1] - cumulated[from + 1];
+    }
 
-    private double Sum(double[][][] sums, int group, int from, int to) => Kinds.Sum(kind => Sum(sums, new Curve(group, kind), from, to));
+    private double Sum(double[][][] sums, int group, int from, int to)
+    {
+        var curves = Kinds.Select(kind => new Curve(group, kind));
+        return curves.Sum(curve => Sum(sums, curve, from, to));
+    }
 
-    private IEnumerable<Curve> AllCurves() => Groups.SelectMany(_ => Kinds.Skip(1), (group, kind) => new Curve(group, kind));
+    private IEnumerable<Curve> AllCurves()
+    {
+        var events = Kinds.Skip(1);
+        return Groups.SelectMany(_ => events, (group, kind) => new Curve(group, kind));
+    }
 
     /// <summary>Among close times, the first one with enough events before it would be the time of a person's event.</summary>
     private IEnumerable<double> Thinned(double[] chosen)
@@ -170,7 +186,8 @@ internal sealed class StepChoice
             bool leavesEnough = IsEnoughOrNone(Sum(_rows, group, to, End), Sum(_persons, group, to, End));
             if (leavesEnough && IsEnoughOrNone(rows, persons) && IsEnoughOrNone(new Curve(group, ExitCells.Censored), to, End))
             {
-                (rows, persons) = (0, 0);
+                rows = 0;
+                persons = 0;
                 yield return step;
             }
         }

@@ -35,7 +35,8 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
 
     private SurvivalCurve CurveOf(int group)
     {
-        Exits[] exits = [.. Intervals.Select(interval => Exits.Of(Array.ConvertAll(cells.ExitsIn(counts, group, interval), n => (long)n)))];
+        var counted = Intervals.Select(interval => cells.ExitsIn(counts, group, interval));
+        Exits[] exits = [.. counted.Select(ofKinds => Exits.Of(Array.ConvertAll(ofKinds, n => (long)n)))];
         var weighted = Intervals.Select(at => new ExitWeights(cells.ExitsIn(_sums, group, at), cells.ExitsIn(_squares, group, at)));
         return new SurvivalCurve(cells.Grid.Edges, exits, minRows, isNoisy: false, weights is [] ? null : [.. weighted]);
     }
@@ -44,8 +45,11 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
     {
         return CompetingRisks.IncidenceOf(all, [.. Intervals.Select(EventsIn)]);
 
-        CauseEvents EventsIn(int at) =>
-            new((long)cells.In(counts, group, at, kind), cells.In(_sums, group, at, kind), cells.In(_squares, group, at, kind));
+        CauseEvents EventsIn(int at)
+        {
+            long events = (long)cells.In(counts, group, at, kind);
+            return new(events, cells.In(_sums, group, at, kind), cells.In(_squares, group, at, kind));
+        }
     }
 
     /// <summary>Each step's events, estimate and error. Time 0 is an edge of the grid, so a point has the index of its edge.</summary>
