@@ -3,7 +3,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
-using DemoFl.Storage;
+using DemoFl.Protocol;
 
 namespace DemoFl.Sites;
 
