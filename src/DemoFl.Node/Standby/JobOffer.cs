@@ -35,7 +35,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     public bool IsRestricted => Brief.Readers.Count > 0;
 
     /// <summary>Whether the job has fewer readers than usual. A project's job is usually restricted to its analysts.</summary>
-    public bool IsPrivate
+    public bool HasFewerReaders
     {
         get
         {

@@ -146,8 +146,9 @@ internal sealed class LocalDataset : NodeDataset
         }
     }
 
-    /// <inheritdoc cref="DatasetLog.ShareTraining"/>
-    public void ShareTrainingRecords(int party) => _source.Log?.ShareTraining(_source.Partition.Parts, _source.Partition.PartOf(party));
+    /// <inheritdoc cref="DatasetLog.Twins"/>
+    public List<(string Table, string Log)> TwinsOf(int party) =>
+        _source.Log?.Twins(_source.Partition.Parts, _source.Partition.PartOf(party)) ?? [];
 
     private sealed class JobVersion(RunId run, DataSource source, int parties)
     {

@@ -112,7 +112,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
     public void RequireApproval(JobOffer offer)
     {
         Consent.InOneRequest(offer, () => RequireGrants(offer));
-        if (offer.IsPrivate)
+        if (offer.HasFewerReaders)
         {
             RecordPrivateJob(offer);
         }
@@ -189,6 +189,11 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
     private void RequireGrants(JobOffer offer)
     {
         Consent.Projects.RequireToJoin(offer, Consent);
+        if (TwinSectionOf(offer) is { } twins)
+        {
+            Consent.RequireGrants(offer, twins);
+        }
+
         var code = OpenCode(offer);
         if (code?.IsQueued is { } isQueued && isQueued())
         {
@@ -272,10 +277,46 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
             }
             catch (Exception e) when (Refusals.IsExpected(e))
             {
-                var holdup = FullDisk.Caused(e) ? Holdup.DiskFault : Holdup.Unreadable;
-                throw holdup.ToException(_name, Refusals.Line(e).TrimEnd('.'));
+                throw Unreadable(e);
             }
         }
+    }
+
+    /// <summary>Null unless another dataset with largely the same rows has answered.</summary>
+    private Section? TwinSectionOf(JobOffer offer)
+    {
+        bool hasNoAnswers = offer.Declaration == ProjectDeclaration.Proposal;
+        if (!host.KeepsBook || hasNoAnswers || datasets.Find(offer.Dataset) is not LocalDataset { IsTable: true } table)
+        {
+            return null;
+        }
+
+        try
+        {
+            if (TwinDatasets.AskFor(table.TwinsOf(party)) is not { } ask)
+            {
+                return null;
+            }
+
+            // Level audited compares no exact answers on one table either.
+            var source = PlaceOf(offer);
+            return source.AsksOwner || offer.Terms.Noise is not null ? new Section(source.Place, ask) : null;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            throw Unreadable(e);
+        }
+    }
+
+    private Node.NodeRefusedException Unreadable(Exception cause)
+    {
+        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
+        if (SharedLogs.IsLoss(cause))
+        {
+            holdup = holdup with { Told = DropReasons.LogLost };
+        }
+
+        return holdup.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
     }
 
     /// <summary>The job's training code or site functions; null if it has neither.</summary>

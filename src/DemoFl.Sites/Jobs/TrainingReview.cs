@@ -51,7 +51,6 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
         }
 
         _job = current;
-        dataset.ShareTrainingRecords(party);
 
         // A wait would tell the analyst about the rows of a filter that the owner has not seen. Such a job is compared at its first answer.
         bool mayAsk = needsApproval || current.Terms.Filter is null;
@@ -107,7 +106,6 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
         if (!_isRecorded && IsCompared)
         {
             // Other jobs may have been answered since this one was joined.
-            dataset.ShareTrainingRecords(party);
             var place = openPlace();
             if (place.AsksOwner)
             {

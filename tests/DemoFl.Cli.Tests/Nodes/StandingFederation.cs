@@ -40,6 +40,9 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
     public ulong SuspendAfter { get; set; }
 
+    /// <summary>Whether the nodes compare the rows of their datasets, as the command's do.</summary>
+    public bool ComparesDatasets { get; set; }
+
     /// <summary>The guarantee in the last job's report.</summary>
     public JobGuarantee? Guarantee { get; private set; }
 
@@ -83,9 +86,12 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
 
         async Task RunNodeAsync()
         {
-            using var owner = new DataOwner(policy, folder["keys"], folder["state"]);
             string[] named = [$"trial={folder[name]}-trial.csv", $"registry={folder[name]}-registry.csv"];
             var data = new DataSettings(new Dictionary<string, string>(), new DataPartition(), 1).WithNamed(named, ["trial"]);
+            using var owner = new DataOwner(policy, folder["keys"], folder["state"])
+            {
+                Logs = ComparesDatasets ? data.LogsOf(name, folder["state"], _ => { }) : [],
+            };
             var host = new NodeHost([listener.Address], name, owner, data, new FirstUseTrust(), this)
             {
                 Stays = true,

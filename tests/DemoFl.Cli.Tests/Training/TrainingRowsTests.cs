@@ -34,28 +34,6 @@ public sealed class TrainingRowsTests : FolderTests
         }
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void ShareTraining_AnotherDatasetOfTheNode_GivesItsRecordsOnlyIfItHasTheSameRows(bool isTwin)
-    {
-        string[] others = isTwin ? Visits[1..] : [.. Visits.Select((_, row) => $"q{row},{row + 500},{row + 900}")];
-        string[] tables = [Write("one.csv", Visits), Write("two.csv", others)];
-        string state = Directory.CreateDirectory(Folder["state"]).FullName;
-        var logs = Array.ConvertAll(tables, table => new DatasetLog(table, state, () => TableReader.Open(table)) { Offered = tables });
-        string second = logs[1].Prepare();
-        string first = logs[0].Prepare();
-        OwnerBook.Open(first);
-        Read(Visits).Sketch.AppendTo(first);
-        new LoggedFit($"{new RunId(1)}", ["aa", "bb", "cc"], IsEvaluation: false) { Kind = FitKind.Fixed }.AppendTo(first);
-
-        logs[1].ShareTraining(parts: 1, part: 0);
-        logs[1].ShareTraining(parts: 1, part: 0);
-
-        Assert.Equal(isTwin ? 1 : 0, TrainedRows.Read(second).Count);
-        Assert.Equal(isTwin ? 1 : 0, LoggedFit.Read(second).Count);
-    }
-
     private string Write(string name, string[] rows) => Folder.Write(name, $"patient_id,x,y\n{string.Join('\n', rows)}\n");
 
     private TrainingRows Read(string[] rows)

@@ -74,14 +74,15 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
         return log;
     }
 
-    /// <summary>Copies the records of training from the node's other datasets that have largely the same rows.</summary>
+    /// <summary>The node's other datasets that have largely the same rows and a log of their own, with those logs.</summary>
     /// <inheritdoc cref="Prepare(int, int)" path="/exception"/>
-    public void ShareTraining(int parts, int part)
+    public List<(string Table, string Log)> Twins(int parts, int part)
     {
         using var scope = _gate.EnterScope();
         string own = DatasetUse.Of(path).Target;
         var others = Offered.Where(Path.Exists).Select(table => DatasetUse.Of(table).Target).Where(target => target != own);
-        foreach (string target in others)
+        List<(string Table, string Log)> twins = [];
+        foreach (string target in others.Distinct())
         {
             var place = new DisclosureLogPlace(target + OwnerTableSource.BookSuffix(parts, part), state);
             if (place.Newest() is not { } other || TableComparison.StoredAt(place) is not { } sketch)
@@ -89,12 +90,14 @@ internal sealed class DatasetLog(string path, string state, Func<TableReader>? o
                 continue;
             }
 
-            string log = Prepare(parts, part);
+            Prepare(parts, part);
             if (_rows!.Overlaps(sketch))
             {
-                LogInheritance.AddTraining(other, log);
+                twins.Add((target, other));
             }
         }
+
+        return twins;
     }
 
     /// <summary>The existing logs that a node would add to that of the undivided dataset. Writes nothing.</summary>

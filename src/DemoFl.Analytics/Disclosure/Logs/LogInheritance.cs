@@ -46,14 +46,6 @@ internal static class LogInheritance
         return true;
     }
 
-    /// <summary>Adds only the sites and the rows of another log's training.</summary>
-    public static void AddTraining(string other, string log)
-    {
-        using var fileLock = OwnerBook.AcquireLock(log);
-        AddLines(LoggedFit.PathOf(other), LoggedFit.PathOf(log));
-        AddLines(TrainedRows.PathOf(other), TrainedRows.PathOf(log));
-    }
-
     private static void AddLines(string from, string to)
     {
         string[] own = CompleteLines(to);
