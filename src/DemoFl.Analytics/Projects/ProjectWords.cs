@@ -172,7 +172,7 @@ internal static class ProjectWords
                 ? "Exact survival curves. A step can be one person, and shows their time, event and group, without name or site. Anyone "
                     + "who knows one of those can find them. To be asked first, narrow the project to exact-curves=false."
                 : "Survival curves whose steps pool at least min-rows events. The server sees each time in order to pool them, and the "
-                    + "median of a large group is one person's time.";
+                    + "median of a large group is one person's time. Two curves together can count a few persons in one step's interval.";
         }
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Low)

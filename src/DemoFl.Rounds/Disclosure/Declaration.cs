@@ -12,6 +12,11 @@ namespace DemoFl.Learning;
 /// <param name="Protection">The protection of the aggregate.</param>
 internal sealed record Declaration(string Subject, string Task, Protection Protection)
 {
+    /// <summary>The gaps that the checks of level strict leave in every task.</summary>
+    private const string StrictLimits =
+        "Several questions together can isolate a person who is alone in a category at your site. "
+        + "An analyst's first schema shows whether your values fit it.";
+
     /// <summary>The heading in the manual's table.</summary>
     public required string Title { get; init; }
 
@@ -109,5 +114,9 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
         OwnLayout is null ? $"The server learns {ServerView(layout)}." : $"Other parties learn {Parties}.";
 
     /// <summary>All that an owner consents to, in a few sentences.</summary>
-    public string Consent(Layout layout) => $"{Sentence(layout)} The result reveals {Result}. {Caveat}".TrimEnd();
+    public string Consent(Layout layout)
+    {
+        string consent = $"{Sentence(layout)} The result reveals {Result}. {Caveat}".TrimEnd();
+        return Protection == Protection.Strict ? $"{consent} {StrictLimits}" : consent;
+    }
 }
