@@ -62,16 +62,16 @@ def start(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool 
     ``address`` is ``unix:PATH``, a socket that only this user may open, or ``http://127.0.0.1:PORT``, where port 0 takes a free one. Raises
     :class:`AddressError` for any other: who can call a trainer can see what its data teach.
 
-    On Linux a port answers only this user's processes, and on macOS a trainer needs a socket. A socket in a folder that everyone can
+    On Linux a port answers only this user's processes, and on macOS you need a socket. A socket in a folder that everyone can
     write to gives a warning. None of this applies if you ``trust_users`` of this machine.
     The trainer's warnings are issued here and passed to its node, apart from those whose codes are in ``ignore_warnings``.
     """
     issued = JobWarnings(ignore_warnings=ignore_warnings)
-    if is_strategy(trainer):
-        return _listen(StrategyService(trainer), address, trust_users=trust_users)
     if not trust_users:
         with sent_to(issued.add):
             _check_sharing(_target(address))
+    if is_strategy(trainer):
+        return _listen(StrategyService(trainer), address, trust_users=trust_users)
     resolve_again(trainer)
     return _listen(TrainerService(trainer, issued), address, trust_users=trust_users)
 
