@@ -45,6 +45,9 @@ internal sealed record Job(
     /// <summary>The task that issues round requests and processes the aggregates.</summary>
     public IRoundSubject About => Definition.CreateRounds();
 
+    /// <summary>The job for a run in which one user holds all the data.</summary>
+    internal Job ForLocalRun() => this with { Subject = Subject?.ForLocalRun() };
+
     /// <summary>The job as its hosts see it. It is derived at each call, because <c>with</c> can replace any public member.</summary>
     internal RunDefinition Definition
     {

@@ -21,8 +21,8 @@ internal sealed class AgreementFollower(
     private LogPosition? _end;
     private volatile ConsensusSnapshot? _newest;
 
-    /// <summary>Whether the run's states are a query's sums, of which only the last is needed.</summary>
-    public required bool IsQuery { get; init; }
+    /// <summary>Whether the run's states are sums, of which only the last is needed.</summary>
+    public required bool KeepsOnlyLastState { get; init; }
 
     public void Recall(ConsensusSnapshot state)
     {
@@ -126,7 +126,7 @@ internal sealed class AgreementFollower(
         }
 
         _settled = round.Round;
-        if (IsQuery && isAfterGap)
+        if (KeepsOnlyLastState && isAfterGap)
         {
             // The query may have failed meanwhile, and have been asked again.
             models.DiscardBefore(round.Round);

@@ -161,7 +161,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         ElectedCoordinator = new ElectedCoordinator(_job, durable, progress, Supply, _fatal, _observer, Listener, Clock);
         AgreementFollower = new AgreementFollower(
             Settings.Peers, _self.Id, _job.Rules, Models, Supply, ModelEvaluation, _currentCoordinator, ElectedCoordinator, Completion,
-            _observer, _loggers.CreateLogger<AgreementFollower>(), Clock) { IsQuery = !HasModel };
+            _observer, _loggers.CreateLogger<AgreementFollower>(), Clock) { KeepsOnlyLastState = !HasModel };
         var own = new UriBuilder(Listener.Address) { Host = IsAny(Settings.Address) ? "127.0.0.1" : Settings.Address.ToString() }.Uri;
         _own = new ServerConnection(own, _self.PublicKey, _certificate.Certificate) { Proxy = ServerProxy.None };
         Node = new InstitutionNode(OptionsOf(own, trust), _self.Id, (own, _own), Others, _currentCoordinator, _observer, _loggers, Clock);

@@ -141,12 +141,7 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
         }
 
         var source = log.ForJob(Source()) with { IsAudited = level == ProtectionLevel.Audited };
-        return new RarePersons(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, MinRows)
-        {
-            Inputs = rows.Train,
-            IsSampled = job.SamplesParties,
-            HeldOut = TargetCensus.TargetsOf(rows.Test),
-        };
+        return RarePersons.OfTraining(source, task, rows, MinRows, job.SamplesParties);
     }
 
     /// <summary>Reads the rows. For a job without noise, the disclosure log must admit its reading of the columns.</summary>

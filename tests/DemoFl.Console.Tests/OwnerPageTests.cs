@@ -105,7 +105,8 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
         await LookAsync(_page, "running");
 
         await ClickAsync("Leave job 1");
-        await ShowsAsync(_page, "#consequence", "reveal your site’s update");
+        await ShowsAsync(_page, "#consequence", "never answers it again");
+        Assert.DoesNotContain("reveal", await _page.Locator("#consequence").InnerTextAsync(), StringComparison.Ordinal);
         await LookAsync(_page, "leave");
         await ClickAsync("Yes, leave");
         await ShowsAsync(_page, "#refusals", "its owner has left job 1");

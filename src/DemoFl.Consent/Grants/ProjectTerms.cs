@@ -33,7 +33,7 @@ internal sealed record ProjectTerms(
     public const int MaxLength = 1 << 20;
 
     /// <summary>The key of a request that has warned its owner of a medium risk. Stored approvals have it, so it must not change.</summary>
-    private const string MediumRisk = "Findings that expose a person pass unasked.";
+    private const string MediumRisk = "risk=medium";
 
     /// <summary>The canonical JSON.</summary>
     [JsonIgnore]

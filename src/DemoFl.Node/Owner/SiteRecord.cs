@@ -137,7 +137,8 @@ internal sealed class SiteRecord : ISiteRecord
         };
         var sites = fit.Sites.Select(SiteOf);
         var set = new SiteSet(RunOf(fit.Run), sites, kind, fit.KMin) { Groups = new(fit.Groups ?? []) };
-        return fit.Groups is null || fit.Groups.Length == set.Sites.Count ? set : throw new FormatException("A site lacks its group.");
+        ArgumentOutOfRangeException.ThrowIfNotEqual(fit.Groups?.Length ?? set.Sites.Count, set.Sites.Count, nameof(fit));
+        return set;
     }
 
     private static SiteSet SetOf(LoggedQuestion question)

@@ -26,7 +26,7 @@ internal static class HostedJob
         // The launcher of a local run has started every party, with the job's code as its trainer.
         var launched = job.Description with { HasFixedMembers = true, Code = null, Runtime = "" };
         var hosted = job with { Rules = rules };
-        return settings.IsLocalRun ? hosted with { Description = launched, Subject = job.Subject?.ForLocalRun() } : hosted;
+        return settings.IsLocalRun ? hosted.ForLocalRun() with { Description = launched } : hosted;
     }
 
     /// <summary>Sets the pauses after aborted rounds, unless a queue has chosen them.</summary>

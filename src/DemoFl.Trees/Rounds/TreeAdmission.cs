@@ -15,7 +15,7 @@ internal static class TreeAdmission
     public static bool IsApproved(Func<OwnerTableSource> source, OwnerBook log, RoundOrder order, ExactAnswers trees, TableTask task)
     {
         SiteHistory.AdmitTrees(source, log, order, trees);
-        if (log.RefusalOf(trees) == ExactAnswers.OtherGroup)
+        if (log.RefusesGroup(trees))
         {
             if (!new SiteRequests(source()).AreApproved(QueryLevels.PartiesOf(order)))
             {

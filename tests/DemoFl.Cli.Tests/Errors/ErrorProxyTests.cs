@@ -20,7 +20,8 @@ public sealed class ErrorProxyTests : FolderTests
     {
         await using var proxy = new ConnectProxy(port: 0, refusal: answer);
         string[] way = ["--server", Server, "--proxy", proxy.Place.Replace("//", "//ada:secret@", StringComparison.Ordinal)];
-        foreach (string[] line in new string[][] { ["status", .. way], ["node", .. way, "--keys", Folder["keys"], "--data", Bad.Grey] })
+        string[] node = ["node", .. way, "--trust-on-first-use", "--keys", Folder["keys"], "--data", Bad.Grey];
+        foreach (string[] line in new string[][] { ["status", .. way], node })
         {
             var (exitCode, _, error) = await ConsoleRun.InvokeAsync(line);
             string[] lines = error.Split('\n', 2);
@@ -89,7 +90,8 @@ public sealed class ErrorProxyTests : FolderTests
         PemFiles.SaveCertificate(Folder["ca.crt"], authority);
         await using var proxy = await ForeignServer.StartAsync(200, certificate);
         string[] way = ["--server", proxy.Urls.Single(), "--tls-ca", Folder["ca.crt"]];
-        foreach (string[] line in new string[][] { ["status", .. way], ["node", .. way, "--keys", Folder["keys"], "--data", Bad.Grey] })
+        string[] node = ["node", .. way, "--trust-on-first-use", "--keys", Folder["keys"], "--data", Bad.Grey];
+        foreach (string[] line in new string[][] { ["status", .. way], node })
         {
             var (exitCode, _, error) = await ConsoleRun.InvokeAsync(line);
             ErrorTable.AssertSays(
@@ -110,7 +112,8 @@ public sealed class ErrorProxyTests : FolderTests
         await using var inside = new TlsStub(certificate);
         await using var proxy = new ConnectProxy(new Uri(inside.Address).Port);
         string[] way = ["--server", Server, "--tls-ca", Folder["ca.crt"], "--proxy", proxy.Place];
-        foreach (string[] line in new string[][] { ["status", .. way], ["node", .. way, "--keys", Folder["keys"], "--data", Bad.Grey] })
+        string[] node = ["node", .. way, "--trust-on-first-use", "--keys", Folder["keys"], "--data", Bad.Grey];
+        foreach (string[] line in new string[][] { ["status", .. way], node })
         {
             var (exitCode, _, error) = await ConsoleRun.InvokeAsync(line);
             ErrorTable.AssertSays(

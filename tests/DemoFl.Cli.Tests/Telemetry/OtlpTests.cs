@@ -53,7 +53,8 @@ public sealed class OtlpTests : FolderTests
     {
         await using var receiver = await OtlpReceiver.StartAsync();
         var environment = receiver.Environment(protocol);
-        using var server = Demofl.StartProcess(environment, "server --json --port 0", ["--folder", Folder["run"], .. Small.Job("rounds=2")]);
+        string[] job = Small.Job("rounds=2", "on-party-lost=continue");
+        using var server = Demofl.StartProcess(environment, "server --json --port 0", ["--folder", Folder["run"], .. job]);
         string address = (await server.EventAsync("listening")).Text("address");
 
         // One node has only the variables of each signal.
@@ -69,7 +70,8 @@ public sealed class OtlpTests : FolderTests
 
         var nodes = new[] { "alice", "bob", "carol" }.Select(name => Demofl.StartProcess(
             name == "carol" ? bySignal : environment,
-            "node --json", ["--server", address, "--name", name, "--data", Small.Data, "--keys", Folder["keys"]])).ToArray();
+            "node --json --allow-continue",
+            ["--server", address, "--name", name, "--data", Small.Data, "--keys", Folder["keys"]])).ToArray();
         try
         {
             foreach (var process in nodes.Append(server))

@@ -34,6 +34,15 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
     /// <summary>Whether a round may have only some of the sites, so that the totals of all do not clear a class.</summary>
     public bool IsSampled { get; init; }
 
+    /// <summary>The check for a model with a weight for each input.</summary>
+    public static RarePersons OfTraining(OwnerTableSource source, TableTask task, TrainTest rows, int minRows, bool isSampled) =>
+        new(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, minRows)
+        {
+            Inputs = rows.Train,
+            IsSampled = isSampled,
+            HeldOut = TargetCensus.TargetsOf(rows.Test),
+        };
+
     /// <summary>Returns if the site may answer a round that makes the model.</summary>
     /// <param name="totals">The result of the <see cref="TargetCensus"/>; empty if the job has had none.</param>
     /// <param name="parties">The number of the round's parties.</param>
