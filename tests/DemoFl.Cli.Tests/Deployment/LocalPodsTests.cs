@@ -28,6 +28,12 @@ public sealed class LocalPodsTests : FolderTests
 
         // Where a leader is struck, there must be one at any moment: the run goes on, and no leader hands its slot on.
         await guide.TypeAsync(submit.Replace(" < ", $" --set rounds={(name == "local" ? "10000 --set tenure=0" : "1")} < ", StringComparison.Ordinal));
+        for (int i = 0; name == "production" && i < 5; i++)
+        {
+            string state = pods.VolumeOf($"demofl-node-{i}-state");
+            await Demofl.RunAsync("approve 1 --wait 2m --keys", state).SucceededAsync();
+        }
+
         using (var log = guide.Start(submit.Split('<')[0].Replace("submit /dev/stdin --name first", "logs 1 --json", StringComparison.Ordinal)))
         {
             string round = await log.LineAsync(l => l.StartsWith("{\"event\":\"round\"", StringComparison.Ordinal));

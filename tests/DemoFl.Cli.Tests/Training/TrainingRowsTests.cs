@@ -1,5 +1,4 @@
 using DemoFl.Privacy;
-using DemoFl.Protocol;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Training;
