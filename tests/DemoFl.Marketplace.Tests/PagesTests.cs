@@ -34,7 +34,7 @@ public sealed class PagesTests(Chromium chromium)
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);
         await using var pages = await PagesOf(market.Buyer);
-        await using var buyer = await SignedUpAsync(pages, "Ana");
+        await using var buyer = await SignedUpAsync(chromium, pages, "Ana");
         buyer.Expected = "status of 502";
         var longPoll = new System.Text.RegularExpressions.Regex(@"after=\d");
         var errorPage = new RouteFulfillOptions
@@ -59,8 +59,8 @@ public sealed class PagesTests(Chromium chromium)
         var newcomer = market.Join("clinic 3");
         await using var buyerPages = await PagesOf(market.Buyer);
         await using var ownerPages = await PagesOf(newcomer);
-        await using var buyer = await SignedUpAsync(buyerPages, "Ana");
-        await using var owner = await SignedUpAsync(ownerPages, "Ben");
+        await using var buyer = await SignedUpAsync(chromium, buyerPages, "Ana");
+        await using var owner = await SignedUpAsync(chromium, ownerPages, "Ben");
         int pictures = 0;
         await ShootAsync(buyer, "home");
 
@@ -181,7 +181,7 @@ public sealed class PagesTests(Chromium chromium)
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);
         await using var pages = await PagesOf(market.Buyer);
-        await using var page = await SignedUpAsync(pages, "Ana");
+        await using var page = await SignedUpAsync(chromium, pages, "Ana");
         var browser = await page.Page.Context.NewCDPSessionAsync(page.Page);
         await browser.SendAsync("WebAuthn.enable");
         await browser.SendAsync(
@@ -208,9 +208,9 @@ public sealed class PagesTests(Chromium chromium)
         await SaysAsync(page.Heading, "Profile");
     }
 
-    private static Task<MemberPages> PagesOf(Member member) => MemberPages.StartAsync(member, IPAddress.Loopback, 0, null, _ => { });
+    internal static Task<MemberPages> PagesOf(Member member) => MemberPages.StartAsync(member, IPAddress.Loopback, 0, null, _ => { });
 
-    private async Task<WatchedPage> SignedUpAsync(MemberPages pages, string name)
+    internal static async Task<WatchedPage> SignedUpAsync(Chromium chromium, MemberPages pages, string name)
     {
         var page = await chromium.OpenAsync(new Uri($"{pages.Address}#code={pages.Code}"));
         await page.Page.Locator("#new-name").FillAsync(name);

@@ -27,6 +27,13 @@ internal sealed class DatasetDraft
         using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
         var present = _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "");
         var notLearned = Check.NotLearned.Select(n => n.Column);
+        var sources = _schema.Fields.Select((field, i) => (Field: field, Heading: rows.ColumnOf(i)));
+        Sources = [.. sources.ExceptBy(notLearned, source => source.Field.Name)];
+        using (var table = TableReader.Open(path, Check.Mapping.Complete(null)))
+        {
+            Headings = [.. table.Columns];
+        }
+
         Usable = [.. present.ExceptBy(notLearned, f => f.Name)];
         Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];
         TickBoxes = TickBoxesIn(rows, isInferred: schema is null);
@@ -42,6 +49,12 @@ internal sealed class DatasetDraft
     }
 
     public TableCheck Check { get; }
+
+    /// <summary>The file's column names.</summary>
+    public IReadOnlyList<string> Headings { get; }
+
+    /// <summary>The schema's columns, each with the file's name for it. That is empty if the file lacks it.</summary>
+    public IReadOnlyList<(SchemaField Field, string Heading)> Sources { get; }
 
     /// <summary>The schema's columns that the file has, without identifiers and free text.</summary>
     public IReadOnlyList<SchemaField> Usable { get; }

@@ -54,6 +54,9 @@ internal sealed record KnownSale(SaleFacts Facts, ModelRequest Request, ModelCol
 {
     public string Id => Facts.Id;
 
+    /// <summary>Whether owners can still join or leave.</summary>
+    public bool IsOpen => Facts is { Stage: SaleStage.Asking, IsClosed: false };
+
     public SchemaField Target => Columns.Schema.Fields[Columns.Schema.Target!.Value];
 
     public IEnumerable<OwnerConsent> Consents => Facts.Consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner));

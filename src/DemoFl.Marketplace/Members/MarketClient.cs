@@ -84,6 +84,8 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     public Task AgreeAsync(string sale, SignedText consent, CancellationToken stop) =>
         CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/consents", consent, MarketplaceJson.Default.SignedText, stop);
 
+    public Task RetractAsync(string sale, CancellationToken stop) => CallAsync(HttpMethod.Delete, $"/v1/sales/{sale}/consents", stop);
+
     public Task ReportPricedOutAsync(string sale, CancellationToken stop) =>
         CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/priced-out", stop);
 

@@ -85,10 +85,11 @@ internal sealed class Member : IAsyncDisposable
 
     /// <summary>Changes a dataset's policy.</summary>
     /// <exception cref="KeyNotFoundException">There is no such table.</exception>
-    public Task ChangeAsync(string table, OwnerRules rules, CancellationToken stop)
+    /// <exception cref="InvalidDataException">Its policy is no longer the version that is to be replaced.</exception>
+    public Task ChangeAsync(string table, OwnerRules rules, CancellationToken stop, string? replaced = null)
     {
         stop.ThrowIfCancellationRequested();
-        _owner.Change(table, rules);
+        _owner.Change(table, rules, replaced);
         _worker.Ring();
         return Task.CompletedTask;
     }
@@ -173,10 +174,10 @@ internal sealed class Member : IAsyncDisposable
     }
 
     /// <summary>Declines a request on the user's behalf. The decision is stored.</summary>
-    /// <exception cref="InvalidDataException">This member has consented already.</exception>
-    public void Decline(string sale)
+    /// <exception cref="InvalidDataException">The sale has begun with this member's consent.</exception>
+    public async Task DeclineAsync(string sale, CancellationToken stop)
     {
-        _owner.Decline(Known(sale));
+        await _owner.DeclineAsync(Known(sale), stop);
         _worker.Ring();
     }
 

@@ -62,6 +62,8 @@ internal sealed class MemberFolder
 
     public void AddBuyer(Account buyer) => WriteLines(BuyersFile, KnownBuyers.Append(buyer).Select(account => $"{account}"));
 
+    public void RemoveBuyer(Account buyer) => WriteLines(BuyersFile, KnownBuyers.Except([buyer]).Select(account => $"{account}"));
+
     public void AddDeclined(string sale) => WriteLines(DeclinedFile, Declined.Append(sale));
 
     public IEnumerable<OwnTable> Tables => ReadAll("tables", "table.json", MemberJson.Default.OwnTable);
@@ -102,6 +104,13 @@ internal sealed class MemberFolder
 
     public void Keep(AgreedSale agreed) =>
         Write(Path.Combine(_path, "agreed", $"{agreed.Sale}.json"), agreed, MemberJson.Default.AgreedSale);
+
+    public void Forget(AgreedSale agreed)
+    {
+        string folder = Path.Combine(_path, "agreed");
+        File.Delete(Path.Combine(folder, $"{agreed.Sale}.json"));
+        DurableFile.SyncDirectory(folder);
+    }
 
     public void Keep(OwnOrder order)
     {

@@ -1,5 +1,8 @@
 using System.Numerics;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using DemoFl.Market;
 
 namespace DemoFl.Marketplace;
@@ -11,7 +14,7 @@ internal sealed record OwnerRules
     [JsonConverter(typeof(DecimalJson))]
     public BigInteger LeastPay { get; init; }
 
-    /// <summary>Keywords, one of which the purpose must contain. Empty allows any purpose.</summary>
+    /// <summary>Keywords, one of which the purpose must contain as whole words. Empty allows any purpose.</summary>
     public IReadOnlyList<string> Purposes { get; init; } = [];
 
     /// <summary>Allowed buyers. Empty allows all.</summary>
@@ -19,6 +22,17 @@ internal sealed record OwnerRules
 
     /// <summary>Whether every order needs manual approval, rather than only a buyer's first.</summary>
     public bool AsksAlways { get; init; } = true;
+
+    /// <summary>Differs between any two policies, so that a form can name the one that it has shown.</summary>
+    [JsonIgnore]
+    public string Version
+    {
+        get
+        {
+            string text = $"{LeastPay}\n{AsksAlways}\n{string.Join(' ', Buyers)}\n{string.Join('\n', Purposes)}";
+            return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+        }
+    }
 
     /// <summary>The reason why the policy rejects a request; null if it allows it.</summary>
     public string? ObjectionTo(ModelRequest request)
@@ -28,7 +42,7 @@ internal sealed record OwnerRules
             return "Your rules exclude this buyer.";
         }
 
-        if (Purposes.Count > 0 && !Purposes.Any(p => request.Purpose.Contains(p, StringComparison.OrdinalIgnoreCase)))
+        if (Purposes.Count > 0 && !Purposes.Any(keyword => HasWords(request.Purpose, keyword)))
         {
             return "Your rules exclude this purpose.";
         }
@@ -44,5 +58,14 @@ internal sealed record OwnerRules
         }
 
         return null;
+    }
+
+    /// <summary>A hyphen joins words, so "non-commercial" does not have "commercial".</summary>
+    private static bool HasWords(string purpose, string keyword)
+    {
+        const string PartOfWord = @"[\w\p{Pd}]";
+        var words = keyword.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Select(Regex.Escape);
+        string pattern = $@"(?<!{PartOfWord}){string.Join(@"\s+", words)}(?!{PartOfWord})";
+        return Regex.IsMatch(purpose, pattern, RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, TimeSpan.FromSeconds(10));
     }
 }

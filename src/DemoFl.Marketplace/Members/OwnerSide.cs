@@ -43,18 +43,28 @@ internal sealed class OwnerSide : IDisposable
         {
             await AnnounceAsync(stop);
         }
-        catch (InvalidDataException)
+        catch
         {
+            // The owner sees a failure and tries again. The worker removes a listing that the market has already.
             Forget(table.Id);
             throw;
         }
     }
 
     /// <summary>Changes a dataset's policy, which is not part of its listing.</summary>
+    /// <param name="table">The dataset's ID.</param>
+    /// <param name="rules">The new policy.</param>
+    /// <param name="replaced">The <see cref="OwnerRules.Version"/> that the user has seen; null to replace any.</param>
     /// <exception cref="KeyNotFoundException">There is no such dataset.</exception>
-    public void Change(string table, OwnerRules rules)
+    /// <exception cref="InvalidDataException">The policy has changed since.</exception>
+    public void Change(string table, OwnerRules rules, string? replaced)
     {
         using var scope = _deciding.EnterScope();
+        if (replaced is not null && replaced != _tables[table].Rules.Version)
+        {
+            throw new InvalidDataException("Somebody has changed these rules since you opened them. Read them, and save again to replace them.");
+        }
+
         var changed = _tables[table] with { Rules = rules };
         _links.Folder.Change(changed);
         _tables[table] = changed;
@@ -100,7 +110,7 @@ internal sealed class OwnerSide : IDisposable
             );
         }
 
-        if (sale.Facts.Stage != SaleStage.Asking || sale.Facts.IsClosed)
+        if (!sale.IsOpen)
         {
             return (RequestState.Finished, null, "It began without you.");
         }
@@ -136,21 +146,52 @@ internal sealed class OwnerSide : IDisposable
         return (RequestState.Ready, table, null);
     }
 
-    /// <summary>Declines a request. The owner can still consent while it is open.</summary>
-    /// <exception cref="InvalidDataException">The owner has consented already.</exception>
-    public void Decline(KnownSale sale)
+    /// <summary>Whether the owner can still take back a consent, or consent after declining.</summary>
+    public bool MayChange(KnownSale sale)
     {
-        using var scope = _deciding.EnterScope();
-        if (_agreed.ContainsKey(sale.Id))
+        if (AgreedTo(sale.Id) is { } agreed)
         {
-            throw new InvalidDataException(
-                "You or your rules have agreed to this request already, and a consent cannot be declined. "
-                    + "To stay out of the sale, stop this program until it has begun without you or is refunded."
-            );
+            return sale.IsOpen && agreed.Draw is null;
         }
 
-        _links.Folder.AddDeclined(sale.Id);
-        _declined[sale.Id] = 0;
+        return _declined.ContainsKey(sale.Id) && StateOf(sale, isDeclined: false).State == RequestState.Ready;
+    }
+
+    /// <summary>Declines a request, and takes back a consent to it. The owner can consent again while it is open.</summary>
+    /// <exception cref="InvalidDataException">The sale has begun with the owner's consent.</exception>
+    public async Task DeclineAsync(KnownSale sale, CancellationToken stop)
+    {
+        lock (_deciding)
+        {
+            var agreed = AgreedTo(sale.Id);
+            if (agreed is not null && !MayChange(sale))
+            {
+                throw new InvalidDataException(
+                    "The sale has begun with your consent, which is now final. To stay out of it, stop this program until it is refunded."
+                );
+            }
+
+            _links.Folder.AddDeclined(sale.Id);
+            _declined[sale.Id] = 0;
+            if (agreed is null)
+            {
+                return;
+            }
+
+            // That consent may have been the one by which the rules agree to this buyer's later orders.
+            _links.Folder.RemoveBuyer(sale.Request.Buyer);
+            _links.Folder.Forget(agreed);
+            _agreed.TryRemove(sale.Id, out _);
+        }
+
+        try
+        {
+            await _links.Client.RetractAsync(sale.Id, stop);
+        }
+        catch (MarketAwayException)
+        {
+            // The refusal is stored, and is sent when the market lists the consent again.
+        }
     }
 
     /// <summary>Consents to a request on the user's behalf, also to one that was declined.</summary>
@@ -208,11 +249,15 @@ internal sealed class OwnerSide : IDisposable
     {
         if (_agreed.TryGetValue(sale.Id, out var agreed))
         {
-            bool isLost = sale.Facts is { Stage: SaleStage.Asking, IsClosed: false } && !sale.Facts.Consents.Contains(agreed.Consent);
+            bool isLost = sale.IsOpen && !sale.Facts.Consents.Contains(agreed.Consent);
             if (isLost && _tables.ContainsKey(agreed.Table))
             {
                 await _links.Client.AgreeAsync(sale.Id, agreed.Consent, stop);
             }
+        }
+        else if (sale.IsOpen && _declined.ContainsKey(sale.Id) && sale.Consents.Any(consent => consent.Owner == _links.Account))
+        {
+            await _links.Client.RetractAsync(sale.Id, stop);
         }
         else if (MayAgreeUnasked(sale))
         {
@@ -245,7 +290,11 @@ internal sealed class OwnerSide : IDisposable
     {
         lock (_deciding)
         {
-            var agreed = _agreed[sale.Id];
+            if (AgreedTo(sale.Id) is not { } agreed)
+            {
+                return new RefusalAnswer("It has taken back its consent.");
+            }
+
             string draw = RoleDraw.IdOf(question.Consents);
             if (!question.Consents.Contains(agreed.Consent) || (agreed.Draw ?? draw) != draw)
             {

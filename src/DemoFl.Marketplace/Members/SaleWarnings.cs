@@ -50,7 +50,7 @@ internal static class SaleWarnings
     {
         var facts = sale.Facts;
         var request = sale.Request;
-        if (facts is not { Stage: SaleStage.Asking, IsClosed: false })
+        if (!sale.IsOpen)
         {
             yield break;
         }

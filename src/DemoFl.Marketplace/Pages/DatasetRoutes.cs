@@ -21,11 +21,13 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
             .WithSummary("Uploads a dataset's file and infers its columns. Nothing leaves this machine.");
         api.MapPost("/tables", ShareAsync).WithSummary("Shares a dataset: others see its columns.");
         api.MapPut("/tables/{table}/rules", (string table, RulesView rules, CancellationToken stop) =>
-                member.ChangeAsync(table, Of(rules), stop)
+                member.ChangeAsync(table, Of(rules), stop, rules.Version)
             )
             .WithSummary("Changes a dataset's rules.");
         api.MapDelete("/tables/{table}", (string table, CancellationToken stop) => member.WithdrawAsync(table, stop))
             .WithSummary("Withdraws a dataset.");
+        api.MapDelete("/tables/drafts/{draft}", (string draft) => File.Delete(uploads.PathOf(draft)))
+            .WithSummary("Deletes an uploaded file that is not to be shared.");
         api.MapPost("/tables/drafts/{draft}/preview", Preview)
             .WithSummary("Reads an uploaded file through a schema and a mapping, and shows the listing that sharing would publish.");
     }
@@ -86,7 +88,8 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
             .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
         ];
         var published = table is null ? null : ViewOfMember.Of(table.Shown(), member);
-        return new PreviewView(columns, chosen, rows, dataset.Problems, notes, check.Mapping.ToJson(), published);
+        MappedField[] fields = [.. dataset.Sources.Select(read => new MappedField(read.Field.Name, read.Heading, read.Field.IsNumeric, read.Field.Levels))];
+        return new PreviewView(columns, chosen, rows, dataset.Problems, notes, check.Mapping.ToJson(), published, dataset.Headings, fields);
     }
 
     private async Task<TableView> ShareAsync(ShareTableRequest request, CancellationToken stop)

@@ -22,7 +22,8 @@ internal sealed class MemberRoutes(Member member)
 
         api.MapPost("/requests/{sale}/yes", (string sale, CancellationToken stop) => member.AgreeAsync(sale, stop))
             .WithSummary("Agrees to a request.");
-        api.MapPost("/requests/{sale}/no", (string sale) => member.Decline(sale)).WithSummary("Declines a request.");
+        api.MapPost("/requests/{sale}/no", (string sale, CancellationToken stop) => member.DeclineAsync(sale, stop))
+            .WithSummary("Declines a request, or takes back a consent before the sale begins.");
         api.MapGet("/offers", OffersAsync).WithSummary("The catalogue: other members' datasets, grouped by their common columns.");
         api.MapPost("/offers/count", CountAsync).WithSummary("Counts the owners that have all given columns.");
         api.MapPost("/offers/check", CheckAsync).WithSummary("Lists the owners that can take part in an order, and its warnings.");

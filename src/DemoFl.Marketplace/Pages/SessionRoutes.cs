@@ -14,7 +14,7 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
         var api = web.MapGroup("/api").WithTags("Signing in");
         api.MapGet("/session", Session).WithSummary("Whether somebody is signed in.");
         api.MapPost("/session", SignInAsync).WithSummary("Signs in by password.");
-        api.MapDelete("/session", (SignInManager<PageUser> signing) => signing.SignOutAsync()).WithSummary("Signs out.");
+        api.MapDelete("/session", SignOutAsync).WithSummary("Signs out, and ends the caller's other sessions.");
         api.MapPost("/people", SignUpAsync).WithSummary("Signs up the first person, by the code; later ones are added by colleagues.");
         api.MapGet("/people", People).RequireAuthorization().WithSummary("Lists the people who can sign in.");
         api.MapDelete("/people/{id}", RemoveAsync).RequireAuthorization().WithSummary("Removes a colleague and ends their sessions.");
@@ -77,6 +77,17 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
                     : "The name or the password is wrong."
             );
         }
+    }
+
+    /// <summary>A cookie is valid as long as its user's security stamp is, so deleting it from the browser would not end a copy.</summary>
+    private static async Task SignOutAsync(HttpContext http, SignInManager<PageUser> signing)
+    {
+        if (await signing.UserManager.GetUserAsync(http.User) is { } user)
+        {
+            Require(await signing.UserManager.UpdateSecurityStampAsync(user));
+        }
+
+        await signing.SignOutAsync();
     }
 
     private async Task SignUpAsync(HttpContext http, SignUpRequest wish, UserManager<PageUser> people, SignInManager<PageUser> signing)

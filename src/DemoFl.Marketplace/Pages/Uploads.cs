@@ -21,6 +21,8 @@ internal sealed class Uploads
         {
             Coordinator.Storage.PrivateFolder.Restrict(_folder);
         }
+
+        DeleteAbandoned();
     }
 
     /// <summary>Runs a reader. Its errors show the user's name for the file instead of the internal path.</summary>
@@ -39,7 +41,7 @@ internal sealed class Uploads
     public Scratch Create(string extension) =>
         new(Path.Combine(_folder.FullName, RandomNumberGenerator.GetHexString(16, lowercase: true) + extension));
 
-    /// <summary>Stores an uploaded table for a reader, and deletes drafts that were abandoned a day ago.</summary>
+    /// <summary>Stores an uploaded table for a reader.</summary>
     public async Task<T> ReceiveAsync<T>(Stream body, string file, Func<Scratch, T> read, CancellationToken stop)
     {
         string kind = Path.GetExtension(file).ToLowerInvariant();
@@ -48,13 +50,7 @@ internal sealed class Uploads
             throw new InvalidDataException($"{kind} is not a supported file type. Save it as CSV, Excel (.xlsx) or Parquet.");
         }
 
-        var dayAgo = DateTime.UtcNow.AddDays(-1);
-        var abandoned = Array.FindAll(_folder.GetFiles(), draft => draft.LastWriteTimeUtc < dayAgo);
-        foreach (var draft in abandoned)
-        {
-            draft.Delete();
-        }
-
+        DeleteAbandoned();
         using var upload = Create(kind);
         await using (var rows = new FileStream(upload.Path, FileMode.CreateNew))
         {
@@ -73,6 +69,16 @@ internal sealed class Uploads
 
         string path = Path.Combine(_folder.FullName, draft);
         return File.Exists(path) ? path : throw new InvalidDataException("The file is not here any more. Choose it again.");
+    }
+
+    /// <summary>A page deletes its draft when it closes, but a browser can crash. An open page keeps its draft over a restart.</summary>
+    private void DeleteAbandoned()
+    {
+        var dayAgo = DateTime.UtcNow.AddDays(-1);
+        foreach (var draft in _folder.GetFiles().Where(draft => draft.LastWriteTimeUtc < dayAgo))
+        {
+            draft.Delete();
+        }
     }
 
     /// <summary>A file that is deleted on disposal, unless it is kept.</summary>

@@ -35,7 +35,7 @@ internal sealed class ViewOfMember(Member member)
     {
         ColumnView[] columns = [.. SchemaOf(table.Schema).Fields.Select(f => Of(f))];
         string[] buyers = [.. table.Rules.Buyers.Select(b => b.Address)];
-        var rules = new RulesView(Units(table.Rules.LeastPay), table.Rules.Purposes, buyers, table.Rules.AsksAlways);
+        var rules = new RulesView(Units(table.Rules.LeastPay), table.Rules.Purposes, buyers, table.Rules.AsksAlways, table.Rules.Version);
         return new TableView(table.Id, table.Name, table.Rows, columns, rules, Of(table.Shown(), owner));
     }
 
@@ -123,6 +123,7 @@ internal sealed class ViewOfMember(Member member)
             Id = sale.Id,
             Title = request.Title,
             Purpose = request.Purpose,
+            MayChange = member.Owner.MayChange(sale),
             Buyer = request.PlainBuyerName,
             BuyerAccount = request.Buyer.Address,
             IsBuyerKnown = member.Folder.KnownBuyers.Contains(request.Buyer),
@@ -148,6 +149,12 @@ internal sealed class ViewOfMember(Member member)
     {
         var request = sale.Request;
         var target = sale.Target;
+        var status = await StatusAsync(sale, stop);
+        if (await ShortageAsync(sale, stop) is { } shortage)
+        {
+            status = status with { Notices = [shortage, .. status.Notices] };
+        }
+
         return new OrderView
         {
             Id = sale.Id,
@@ -169,8 +176,22 @@ internal sealed class ViewOfMember(Member member)
             Owners = await OwnersAsync(sale, stop),
             HasModel = member.Buyer.Find(sale.Id)?.Weights is not null,
             Terms = TermsOf(sale, leastPay: 0),
-            Status = await StatusAsync(sale, stop),
+            Status = status,
         };
+    }
+
+    /// <summary>Null unless an open order has too few owners left.</summary>
+    private async Task<string?> ShortageAsync(KnownSale sale, CancellationToken stop)
+    {
+        try
+        {
+            return sale.IsOpen ? OwnerShortage.Of(sale, await member.OfferedAsync(stop)) : null;
+        }
+        catch (Exception e) when (e is MarketAwayException or InvalidDataException)
+        {
+            // The page says why the market does not answer.
+            return null;
+        }
     }
 
     private async Task<StatusView> StatusAsync(KnownSale sale, CancellationToken stop) =>

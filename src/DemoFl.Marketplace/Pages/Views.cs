@@ -51,6 +51,8 @@ internal sealed record PublishedColumn(string Name, string Facts);
 /// <param name="Notes">Applied mappings, doubtful values and omitted columns.</param>
 /// <param name="Mapping">The applied mapping, as the text of a mapping file.</param>
 /// <param name="Published">The listing; null while there are problems.</param>
+/// <param name="Headings">The file's column names.</param>
+/// <param name="Fields">The schema's columns, also those that the file lacks.</param>
 internal sealed record PreviewView(
     IReadOnlyList<ColumnView> Columns,
     IReadOnlyList<string> Chosen,
@@ -58,8 +60,16 @@ internal sealed record PreviewView(
     IReadOnlyList<string> Problems,
     IReadOnlyList<string> Notes,
     string Mapping,
-    PublishedView? Published
+    PublishedView? Published,
+    IReadOnlyList<string> Headings,
+    IReadOnlyList<MappedField> Fields
 );
+
+/// <param name="Name">The column's name in the schema.</param>
+/// <param name="Heading">The file's column from which it is read; empty if there is none.</param>
+/// <param name="IsNumeric">Whether a factor applies.</param>
+/// <param name="Categories">The values that a file's codes can stand for.</param>
+internal sealed record MappedField(string Name, string Heading, bool IsNumeric, IReadOnlyList<string> Categories);
 
 internal sealed record ColumnView(
     string Name,
@@ -72,10 +82,17 @@ internal sealed record ColumnView(
 );
 
 /// <param name="LeastPay">Minimum payout, in currency units.</param>
-/// <param name="Purposes">Keywords, one of which an order's purpose must contain.</param>
+/// <param name="Purposes">Keywords, one of which an order's purpose must contain as whole words.</param>
 /// <param name="Buyers">Allowed accounts; empty allows all.</param>
 /// <param name="AsksAlways">Whether every order needs manual approval.</param>
-internal sealed record RulesView(double LeastPay, IReadOnlyList<string> Purposes, IReadOnlyList<string> Buyers, bool AsksAlways);
+/// <param name="Version">Names the stored rules. A change that gives it is refused if they are no longer those.</param>
+internal sealed record RulesView(
+    double LeastPay,
+    IReadOnlyList<string> Purposes,
+    IReadOnlyList<string> Buyers,
+    bool AsksAlways,
+    string? Version = null
+);
 
 /// <summary>A request as its owner sees it.</summary>
 internal sealed record RequestView
@@ -83,6 +100,9 @@ internal sealed record RequestView
     public required string Id { get; init; }
     public required string Title { get; init; }
     public required string Purpose { get; init; }
+
+    /// <summary>Whether the owner can still turn a refusal into a consent, or the reverse.</summary>
+    public required bool MayChange { get; init; }
     public required string Buyer { get; init; }
     public required string BuyerAccount { get; init; }
     public required bool IsBuyerKnown { get; init; }

@@ -58,6 +58,9 @@ internal static class MarketRoutes
             )
             .WithSummary("Agrees to take part.");
         market
+            .MapDelete("/sales/{sale}/consents", (Caller caller, string sale) => desk.Retract(caller.Account, Known(desk, sale)))
+            .WithSummary("Takes back the caller's consent before the sale begins.");
+        market
             .MapPost("/sales/{sale}/priced-out", (Caller caller, string sale) => desk.PriceOut(caller.Account, Known(desk, sale)))
             .WithSummary("Reports that the caller declines only because of its least pay.");
         market

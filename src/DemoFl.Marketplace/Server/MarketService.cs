@@ -108,12 +108,13 @@ internal sealed class MarketService : IAsyncDisposable
                 throw new InvalidDataException("The consent is another owner's, or to another request.");
             }
 
-            if (others.Contains(owner))
+            bool isOpen = facts is { Stage: SaleStage.Asking, IsClosed: false };
+            if (facts.Consents.Contains(consent) || (others.Contains(owner) && !isOpen))
             {
                 return facts;
             }
 
-            if (facts.Stage != SaleStage.Asking || facts.IsClosed)
+            if (!isOpen)
             {
                 throw new InvalidDataException("The sale has begun without this owner.");
             }
@@ -130,12 +131,18 @@ internal sealed class MarketService : IAsyncDisposable
 
             return facts with
             {
-                Consents = [.. facts.Consents, consent],
+                Consents = [.. ConsentsWithout(owner, facts), consent],
                 Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray(),
                 PricedOut = _pricedOut.GetValueOrDefault(sale, []).Except([.. others, owner]).Count(),
             };
         });
     }
+
+    /// <summary>Removes an owner's consent, unless the set of owners is final. That owner then refuses the draw.</summary>
+    public SaleFacts Retract(Account owner, string sale) =>
+        Sales.Change(sale, facts =>
+            facts is { Stage: SaleStage.Asking, IsClosed: false } ? facts with { Consents = ConsentsWithout(owner, facts) } : facts
+        );
 
     /// <summary>Counts an owner that declines an open request because of its least pay.</summary>
     public void PriceOut(Account owner, string sale) => Sales.Change(sale, facts =>
@@ -215,6 +222,9 @@ internal sealed class MarketService : IAsyncDisposable
         await _runner.DisposeAsync();
         Chain.Dispose();
     }
+
+    private static SignedText[] ConsentsWithout(Account owner, SaleFacts sale) =>
+        [.. sale.Consents.Where(consent => consent.ReadConsent().Owner != owner)];
 
     private static Account BuyerOf(SaleFacts sale) => sale.ReadRequest().Buyer;
 }

@@ -2,9 +2,10 @@
 
 import { html, keyed, set } from '../console/draw.js'
 import { call, onSubmit, tell } from './api.js'
-import { numberIn } from './numbers.js'
+import { drawMapping } from './mapping.js'
 import { columnBoxes, drawNotes, offerText, option, ticked } from './parts.js'
-import { currency, many } from './words.js'
+import { rulesFields, rulesForm } from './rules.js'
+import { many } from './words.js'
 
 const $ = id => document.getElementById(id)
 let draft = null
@@ -13,41 +14,21 @@ export function drawTables({ tables }) {
   keyed($('table-list'), tables, t => t.id, makeTable, (card, table) => {
     set(card.querySelector('h2'), { text: table.name })
     set(card.querySelector('.facts'), { text: `${many(table.rows, 'row')} · ${table.columns.map(c => c.name).join(', ')}` })
+    card.rules.follow(table.rules)
   })
 }
 
 function makeTable(table) {
-  const rules = rulesFields(table.rules)
-  const save = html('button', { type: 'button', text: 'Save the rules' })
-  const card = html('li', { class: 'card' },
-    html('div', { class: 'head' }, html('h2'), html('button', { type: 'button', text: 'Withdraw' })), html('p', { class: 'facts' }),
+  const withdraw = html('button', { type: 'button', text: 'Withdraw' })
+  const card = html('li', { class: 'card' })
+  card.rules = rulesForm(table, card)
+  card.append(
+    html('div', { class: 'head' }, html('h2'), withdraw), html('p', { class: 'facts' }),
     html('details', {}, html('summary', { text: 'Published to the market' }), ...listingOf(table.published)),
-    html('details', {}, html('summary', { text: 'Your rules' }), ...rules.parts, html('p', { class: 'buttons' }, save)), html('p', { class: 'wrong', role: 'alert' }))
-  card.querySelector('.head button').addEventListener('click', () => tell(card, () => call('DELETE', `api/tables/${table.id}`)))
-  save.addEventListener('click', () => tell(card, async () => {
-    await call('PUT', `api/tables/${table.id}/rules`, rules.read())
-    save.closest('details').open = false
-  }))
+    card.rules.element, html('p', { class: 'wrong', role: 'alert' }))
+  const question = `Withdraw “${table.name}”? Its listing, its rules and this app’s copy of its rows are deleted.`
+  withdraw.addEventListener('click', () => confirm(question) && tell(card, () => call('DELETE', `api/tables/${table.id}`)))
   return card
-}
-
-/** Form fields for a dataset's policy, with a function that reads them. */
-function rulesFields(rules) {
-  const field = (label, input) => html('label', {}, label, input)
-  const pay = html('input', { value: rules.leastPay })
-  const purposes = html('input', { value: rules.purposes.join(', '), placeholder: 'research, public health' })
-  const buyers = html('input', { value: rules.buyers.join(', '), placeholder: '0x…', spellcheck: 'false' })
-  const asks = html('input', { type: 'checkbox', checked: rules.asksAlways ? '' : null })
-  const words = input => input.value.split(',').map(word => word.trim()).filter(Boolean)
-  const leastPay = () => numberIn(pay, 'The least pay', { least: 0, isOptional: true }) ?? 0
-  return {
-    parts: [
-      field(`Least pay for a completed training, in ${currency}; a buyer is told if its price is too low`, pay),
-      field('Purposes: keywords, one of which must appear; empty for any', purposes),
-      field('Buyers, by their accounts; empty for any', buyers), html('label', { class: 'check' }, asks, 'Ask me each time, and not only at a buyer’s first order'),
-    ],
-    read: () => ({ leastPay: leastPay(), purposes: words(purposes), buyers: words(buyers), asksAlways: asks.checked }),
-  }
 }
 
 function listingOf({ rows, columns, json }) {
@@ -62,11 +43,12 @@ function listingOf({ rows, columns, json }) {
 
 /** The form's choices. Without columns, the preview takes all usable ones. */
 async function choices(hasColumns) {
+  const unmapped = JSON.stringify({ decimal: $('decimal').value || null, fields: {} })
   return {
     name: $('table-name').value,
     columns: hasColumns ? ticked($('share-columns')) : null,
     schema: await $('schema-file').files[0]?.text() ?? ($('share-schema').value || null),
-    mapping: await $('mapping-file').files[0]?.text() ?? JSON.stringify({ decimal: $('decimal').value || null, fields: {} }),
+    mapping: draft.isMappedByHand ? draft.readMapping() : await $('mapping-file').files[0]?.text() ?? unmapped,
   }
 }
 
@@ -76,7 +58,9 @@ async function preview(hasColumns) {
   const seen = await call('POST', `api/tables/drafts/${draft.draft}/preview`, await choices(hasColumns))
   if (turn !== draft?.turn) return
   const row = (kind, cells) => html('tr', {}, ...cells.map(text => html(kind, { text: text || '–' })))
-  if (!hasColumns) columnBoxes($('share-columns'), seen.columns, () => true)
+  const unticked = [...$('share-columns').querySelectorAll('input:not(:checked)')].map(box => box.value)
+  if (!hasColumns) columnBoxes($('share-columns'), seen.columns, column => !draft.isMappedByHand || !unticked.includes(column.name))
+  if (!draft.isMappedByHand) draft.readMapping = drawMapping($('share-mapping'), seen)
   $('share-preview').replaceChildren(html('table', {}, row('th', seen.chosen), ...seen.rows.map(cells => row('td', cells))))
   drawNotes($('share-problems'), [...seen.problems, seen.problems.length > 0 && 'Or choose other columns or another schema above.'])
   drawNotes($('share-notes'), seen.notes)
@@ -107,13 +91,32 @@ function close() {
   set($('file-form'), { hidden: false })
 }
 
+/** Deletes the uploaded file. The request outlasts a page that is closing, and the app deletes a forgotten file after a day. */
+function discard() {
+  if (draft) fetch(`api/tables/drafts/${draft.draft}`, { method: 'DELETE', keepalive: true }).catch(() => {})
+  close()
+}
+
+/** A further column may have become usable, and the owner's choice among the others stays. */
+async function previewMapping() {
+  draft.isMappedByHand = true
+  await preview(false)
+  if (draft) await preview(true)
+}
+
 export function listen() {
   $('file-form').addEventListener('change', () => $('file').files[0] && tell($('file-form'), () => open($('file').files[0])))
   $('share-schema').addEventListener('change', () => { $('schema-file').value = '' })
-  for (const id of ['share-schema', 'schema-file', 'mapping-file', 'share-columns']) {
-    $(id).addEventListener('change', () => tell($('share-form'), () => preview(id === 'share-columns')))
+  for (const id of ['share-schema', 'schema-file', 'mapping-file']) {
+    $(id).addEventListener('change', () => {
+      draft.isMappedByHand = false
+      tell($('share-form'), () => preview(false))
+    })
   }
-  $('share-cancel').addEventListener('click', close)
+  $('share-columns').addEventListener('change', () => tell($('share-form'), () => preview(true)))
+  $('share-mapping').addEventListener('change', () => tell($('share-form'), previewMapping))
+  $('share-cancel').addEventListener('click', discard)
+  addEventListener('pagehide', discard)
   onSubmit($('share-form'), async () => {
     await call('POST', 'api/tables', { ...await choices(true), draft: draft.draft, rules: draft.rules.read() })
     close()

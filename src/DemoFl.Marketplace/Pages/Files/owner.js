@@ -71,5 +71,8 @@ function drawRequest(card, r) {
     : `You have not met this buyer yet. Its account is ${r.buyerAccount}: make sure that it is who it says.`
   const advice = r.state === 'Ready' ? buyer : 'Keep this program running until the sale ends.'
   set(card.querySelector('.about'), { hidden: !r.why && r.state === 'Finished', text: r.why ?? advice })
-  set(card.querySelector('.buttons'), { hidden: r.state !== 'Ready' })
+  const [yes, no] = card.querySelectorAll('button')
+  set(card.querySelector('.buttons'), { hidden: r.state !== 'Ready' && !r.mayChange })
+  set(yes, { hidden: r.state === 'Initiated' })
+  set(no, { hidden: r.state === 'Declined', text: r.state === 'Initiated' ? 'Take back my consent' : 'Decline' })
 }
