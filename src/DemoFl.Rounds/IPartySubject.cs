@@ -47,6 +47,9 @@ internal abstract class PartyAnswer
     /// <summary>The reason why the answer needs no entry, although its round is logged.</summary>
     internal LogExemption Exemption { get; init; }
 
+    /// <summary>The part of it that the sum shows as this site's own.</summary>
+    internal AnswerForm Form { get; init; }
+
     /// <summary>The software with which a site function has computed the answer. The server gets it beside the vector.</summary>
     internal Functions.SiteVersions Versions { get; init; } = Functions.SiteVersions.None;
 
@@ -57,6 +60,22 @@ internal abstract class PartyAnswer
 
     /// <summary>The vector to pass to <see cref="Write"/>. A large update offers its own memory.</summary>
     internal virtual RingVector TakeVector(SpareVectors pool, RingWidth ring, int length) => pool.TakeWords(ring, length);
+}
+
+/// <summary>The forms in which an answer reaches its readers. The node log has these names.</summary>
+internal enum AnswerForm
+{
+    /// <summary>It is added to the other sites' answers.</summary>
+    Summed,
+
+    /// <summary>A released table, which has a place of its own in the sum.</summary>
+    Table,
+
+    /// <summary>The site's own figures, with its name.</summary>
+    Figures,
+
+    /// <summary>The owner's decision on those figures, with the site's name.</summary>
+    Consent,
 }
 
 /// <summary>The reasons for which an answer to a logged round may leave without an entry in the disclosure log.</summary>

@@ -272,7 +272,7 @@ public sealed class OwnerPageTests(Chromium chromium) : IDisposable
     private async Task ReadThePanelsAsync()
     {
         await ReadAsync("Decisions", "Denied by maria", "Note: <i>Ask</i> the board");
-        await ReadAsync("Sent", "380 of your rows", TrialSites.Column, "Job 1: trial", "Job 2: <i>plan</i>", " masked answers");
+        await ReadAsync("Sent", "380 of your rows", TrialSites.Column, "Job 1: trial", "Job 2: <i>plan</i>", " answers hidden in a sum");
         await ReadAsync("Data", "400 rows fits schema.json", "The table has changed", "Epsilon 0 of 10", "AUC");
         await ReadAsync("Policy", "at most 777 rounds a day", "has level strict");
         await ReadAsync("Warnings", "These stay at your site");

@@ -69,7 +69,12 @@ internal sealed class SiteReleaseParty
 
         bool hasData = Array.Exists(offer.Own, own => own.Objection is null);
         var ofData = offer.Owner.Book is null ? LogExemption.NoLog : LogExemption.None;
-        return new ExactAnswer(words.ToArray()) { Book = book, Exemption = hasData ? ofData : LogExemption.NoData };
+        return new ExactAnswer(words.ToArray())
+        {
+            Book = book,
+            Exemption = hasData ? ofData : LogExemption.NoData,
+            Form = hasData ? AnswerForm.Figures : AnswerForm.Consent,
+        };
     }
 
     /// <summary>The answer of a site that no longer has the data of the pooled rounds.</summary>
@@ -82,7 +87,7 @@ internal sealed class SiteReleaseParty
         var places = PlacesOf(order, release, sheets);
         int place = order.Participants.IndexOf(self);
         long[] words = release.Replies is [] ? places.WriteConsent(place, reply) : SitePlaces.Filler(order.Length);
-        return new ExactAnswer(words) { Exemption = LogExemption.NoData };
+        return new ExactAnswer(words) { Exemption = LogExemption.NoData, Form = AnswerForm.Consent };
     }
 
     private static SitePlaces PlacesOf(RoundOrder order, SiteRelease release, SiteSheet[] sheets)

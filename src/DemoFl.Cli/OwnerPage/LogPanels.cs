@@ -21,7 +21,7 @@ internal sealed class LogPanels(NodeHost host)
     public Panel Transmissions() =>
         Read(
             "Answers sent, by job",
-            "The node log has the size of each answer, but not its content. A masked answer is revealed only in a sum with other sites.",
+            "The node log has the size and the form of each answer, but not its content.",
             AnswersByJob
         );
 

@@ -90,6 +90,9 @@ internal sealed record RequestView(
     /// <summary>Identifies the owner's scope of a project, which the digest does not cover; empty if there is none.</summary>
     public string Narrowing { get; init; } = "";
 
+    /// <summary>Its first question, which tells it from others with the same purpose; empty if the title says as much.</summary>
+    public required string Gist { get; init; }
+
     /// <summary>Its sections, the lead among them; empty if there is only one.</summary>
     public required SectionView[] Sections { get; init; }
 
@@ -109,7 +112,8 @@ internal sealed record RequestView(
         string title = TitleOf(request);
         string author = RequestWords.Plain(request.Author);
         string place = shown.Place.Name;
-        string[] questions = withDetails ? [.. QuestionsOf(request).Select(RequestWords.Plain)] : [];
+        string[] asked = [.. QuestionsOf(request).Select(RequestWords.Plain)];
+        string[] questions = withDetails ? asked : [];
         return new(
             shown.Digest,
             place,
@@ -126,6 +130,7 @@ internal sealed record RequestView(
             questions
         )
         {
+            Gist = GistOf(asked, title),
             Narrowing = NarrowingOf(shown.Decision),
             Sections = shown.Request.Sections is [_] ? [] : Array.ConvertAll(shown.Request.Sections, SectionView.Of),
             SectionStates = StatesOf(shown.Request),
@@ -136,6 +141,17 @@ internal sealed record RequestView(
         RequestWords.Plain(
             request.Purpose is null or "" ? request.Title : $"Purpose: \"{RequestWords.Clipped(request.Purpose, words: 30)}\""
         );
+
+    private static string GistOf(string[] questions, string title)
+    {
+        if (questions is [] || questions[0] == title)
+        {
+            return "";
+        }
+
+        string first = RequestWords.Clipped(questions[0], words: 60);
+        return questions is [_] ? first : $"{first} And {questions.Length - 1} more.";
+    }
 
     /// <summary>All that an approval covers, including the unchanged questions of an amended plan.</summary>
     private static IEnumerable<string> QuestionsOf(Ask request) =>

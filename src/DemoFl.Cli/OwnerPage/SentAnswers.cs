@@ -7,31 +7,48 @@ namespace DemoFl.Cli.OwnerPage;
 /// <summary>The answers of one kind that have left the site in one run.</summary>
 /// <param name="Run">The run id; empty for a ledger.</param>
 /// <param name="Kind">The kind in words, such as "Training".</param>
-/// <param name="IsMasked">Whether they are revealed only in a sum.</param>
+/// <param name="Form">The form in which they have reached their readers, in words.</param>
 /// <param name="Count">Their number.</param>
 /// <param name="Size">Their total size in bytes.</param>
 /// <param name="Time">The time of the last one.</param>
-internal sealed record SentAnswers(string Run, string Kind, bool IsMasked, long Count, long Size, DateTimeOffset Time)
+internal sealed record SentAnswers(string Run, string Kind, string Form, long Count, long Size, DateTimeOffset Time)
 {
     /// <summary>The answer that a line of the node log records.</summary>
-    public static SentAnswers Of(RecordLine line)
-    {
-        bool isMasked = line.Text(LogField.Layout) is not ("plain" or "ledger");
-        return new(line.Text(LogField.Run), KindOf(line), isMasked, Count: 1, line.Count(LogField.Length), line.At);
-    }
+    public static SentAnswers Of(RecordLine line) =>
+        new(line.Text(LogField.Run), KindOf(line), FormOf(line), Count: 1, line.Count(LogField.Length), line.At);
 
     /// <summary>Adds up the answers of the same run and kind, in the order of their first.</summary>
     public static IEnumerable<SentAnswers> Total(IEnumerable<SentAnswers> answers) =>
         from sent in answers
-        group sent by (sent.Run, sent.Kind, sent.IsMasked) into alike
+        group sent by (sent.Run, sent.Kind, sent.Form) into alike
         select alike.MaxBy(sent => sent.Time)! with
         {
             Count = alike.Sum(sent => sent.Count),
             Size = alike.Sum(sent => sent.Size),
         };
 
-    public string Describe() =>
-        $"{Kind}: {Count:N0} {(IsMasked ? "masked" : "unmasked")} {(Count == 1 ? "answer" : "answers")}, {Bytes.Show(Size)}";
+    public string Describe() => $"{Kind}: {Count:N0} {(Count == 1 ? "answer" : "answers")} {Form}, {Bytes.Show(Size)}";
+
+    private static string FormOf(RecordLine line)
+    {
+        if (line.Text(LogField.Layout) is "plain" or "ledger")
+        {
+            return "without a mask";
+        }
+
+        if (!Enum.TryParse(line.Text(LogField.Form), ignoreCase: true, out AnswerForm form) && line.Text(LogField.Task) is not "")
+        {
+            return "in a form that the log does not have";
+        }
+
+        return form switch
+        {
+            AnswerForm.Table => "with a table of your site's own, which the analyst reads",
+            AnswerForm.Figures => "with your site's own figures and its name",
+            AnswerForm.Consent => "with your decision on your own figures, and no data",
+            _ => "hidden in a sum",
+        };
+    }
 
     private static string KindOf(RecordLine line) =>
         (line.Text(LogField.Task), line.Text(LogField.Purpose)) switch

@@ -9,6 +9,7 @@ internal static class LogField
     public const string By = "by";
     public const string Bytes = "bytes";
     public const string Decided = "decided";
+    public const string Form = "form";
     public const string Id = "id";
     public const string Input = "input";
     public const string Job = "job";

@@ -87,14 +87,14 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     /// The party's vector, masked, or as it is in the plain layout, with the hash of the model or request that it answers. The vector
     /// itself is not hashed. Its field is empty.
     /// </summary>
-    public static RecordNote Vector(RoundOrder spec, string to, long byteLength) => new(
+    public static RecordNote Vector(RoundOrder spec, string to, long byteLength, AnswerForm form = AnswerForm.Summed) => new(
         spec.Round == default ? LogKind.Calibration : LogKind.Vector,
     [
         (LogField.Run, spec.Run.ToString()), (LogField.Round, Number(spec.Round.Value)), (LogField.Layout, spec.Delivery.Name),
         (LogField.To, to),
         (LogField.Length, byteLength), (LogField.Sha256, ""), (LogField.Input, spec.Content.ToString()),
         (LogField.Purpose, spec.Measurement() is { } purpose ? $"{purpose}".ToLowerInvariant() : null),
-        (LogField.Task, spec.Handler()),
+        (LogField.Task, spec.Handler()), (LogField.Form, $"{form}".ToLowerInvariant()),
     ]);
 
     /// <summary>The party's gradient for a block of a ledger.</summary>

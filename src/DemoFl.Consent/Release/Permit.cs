@@ -42,13 +42,21 @@ internal sealed class Permit
     /// <summary>The disclosure log that has the answer, or null.</summary>
     public OwnerBook? Book { get; private init; }
 
+    /// <summary>The form in which the answer reaches its readers.</summary>
+    public AnswerForm Form { get; private init; }
+
     /// <summary>Judges the round by the policy, reads the owner's approvals again, and charges the answer.</summary>
     /// <exception cref="NoAnswerException">The gate refuses.</exception>
     public static Permit ForAnswer(AnswerGate gate, RoundOrder order, LeaderSet? leaders, PartyAnswer answer)
     {
         RequireNone(gate.Objection(order) ?? gate.AsParty(order, leaders)?.Told);
         var book = gate.Charge(order, answer);
-        return new Permit(gate, Payload.Charged, order.Run, order.Round) { Book = book, _owesRound = answer is not BlankAnswer };
+        return new Permit(gate, Payload.Charged, order.Run, order.Round)
+        {
+            Book = book,
+            Form = answer.Form,
+            _owesRound = answer is not BlankAnswer,
+        };
     }
 
     /// <summary>Judges the round, and records a leader's sum.</summary>

@@ -412,9 +412,9 @@ internal sealed class RoundTasks(
             return null;
         }
 
-        var note = RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length);
+        var note = RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length, round.Permit!.Form);
         var key = release is null ? null : RecordNote.Sum(round.Spec, release.Attempt, release.Parties.Length, MaskSeed.Size);
-        return new PermittedUpdate(update, round.Permit!.ForVector(round.Spec, key is null ? [note] : [note, key]));
+        return new PermittedUpdate(update, round.Permit.ForVector(round.Spec, key is null ? [note] : [note, key]));
     }
 
     private void Fail(OpenRound round, string reason)

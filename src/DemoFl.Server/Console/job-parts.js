@@ -3,7 +3,7 @@
 import { card, scrolling } from './cards.js'
 import { html, set } from './draw.js'
 import { drawBars } from './plot.js'
-import { askForToken, request, session } from './session.js'
+import { askForToken, lacksRole, request, session } from './session.js'
 import { bytes, figure } from './words.js'
 
 /** Time for the browser to begin saving a file. */
@@ -12,6 +12,8 @@ const SAVE = 60_000
 const INDENT = '  '
 const FIGURE = /^[<>=~ ]*-?(\d|Inf\b|$)/
 const PLAIN_NUMBER = /^[<>=~]*-?\d[\d,]*((?:\.\d+)?)$/
+
+const mayDownload = () => !lacksRole('analyst', 'administrator')
 
 /** Null is a value that is undefined or suppressed. */
 export function table(label, columns, rows) {
@@ -49,24 +51,44 @@ function diagnosticLine({ severity, text, code }) {
   return html('p', { class: `${style} diagnostic` }, html('strong', { text: label }), ` ${text} [${code}]`)
 }
 
-function resultCard({ job, result, figure: drawing, files, diagnostics }) {
+function resultCard({ job, files }, { title, tables, notes, diagnostics = [], figures }) {
   const status = html('p', { class: 'about', role: 'status' })
-  const link = (text, name) => files.some(file => file.name === name) ? [downloadButton(job, name, status, text)] : []
+  const link = (text, name) => mayDownload() && files.some(file => file.name === name) ? [downloadButton(job, name, status, text)] : []
 
-  // As an image, the figure can neither run a script nor load anything.
-  const image = () => html('img', { src: `data:image/svg+xml,${encodeURIComponent(drawing)}`, alt: `Figure: ${result.title}` })
-  return set(card(result.title,
+  // As an image, a figure can neither run a script nor load anything.
+  const image = drawing => html('img', { src: `data:image/svg+xml,${encodeURIComponent(drawing)}`, alt: `Figure: ${title}` })
+  return set(card(title,
     ...diagnostics.map(diagnosticLine),
-    ...(drawing ? [html('figure', {}, image(), ...link('Figure as SVG', 'result-figure.svg'))] : []),
-    ...(result.shown ?? result.tables).filter(t => t.rows.length > 0)
+    ...figures.map(([name, drawing]) => html('figure', {}, image(drawing), ...link('Figure as SVG', name))),
+    ...tables.filter(t => t.rows.length > 0)
       .flatMap(t => [html('h3', {}, t.title, ...link('LaTeX', `result-${t.name}.tex`)), resultTable(t)]),
-    ...result.notes.map(text => html('p', { class: 'about', text })),
+    ...notes.map(text => html('p', { class: 'about', text })),
     status), { class: 'card result' })
+}
+
+/** A result, or else a plan's summary and then each of its questions with its own tables, figures and notes. */
+function sectionsOf({ result, figure: main, figures: further, diagnostics }) {
+  const figures = [...(main ? [['result-figure.svg', main]] : []), ...Object.entries(further)]
+  const tables = result.shown ?? result.tables
+  const questions = Object.entries(result.questions ?? {})
+
+  // One question's name can begin another's, so the longest name gets a file.
+  const names = questions.map(([name]) => name).sort((a, b) => b.length - a.length)
+  const figuresOf = question => figures.filter(([file]) => names.find(name => file.startsWith(`result-${name}-`)) === question)
+  const isOf = (name, table) => table.title.startsWith(`${name}: `)
+  const ofQuestion = ([name, answer]) => ({
+    title: `${name}: ${answer.title}`,
+    tables: tables.filter(table => isOf(name, table)).map(table => ({ ...table, title: table.title.slice(name.length + 2) })),
+    notes: answer.notes ?? [],
+    figures: figuresOf(name),
+  })
+  const own = tables.filter(table => !names.some(name => isOf(name, table)))
+  return [{ title: result.title, tables: own, notes: result.notes, diagnostics, figures: figuresOf(undefined) }, ...questions.map(ofQuestion)]
 }
 
 export function resultCards(detail) {
   const { job, result, plot, diagnostics } = detail
-  const cards = result ? [resultCard(detail)] : []
+  const cards = result ? sectionsOf(detail).map(section => resultCard(detail, section)) : []
   if (!result && diagnostics.length > 0) cards.push(card('Warnings and notes', ...diagnostics.map(diagnosticLine)))
   if (plot && job.task === 'training') {
     // An evaluation mixes shares and counts, which have no common scale.
@@ -80,7 +102,9 @@ export function resultCards(detail) {
 }
 
 export function downloads({ job, files }) {
-  const status = html('p', { class: 'about', role: 'status', text: job.ended ? '' : 'Results appear here when the job ends.' })
+  if (!mayDownload()) return card('Downloads', html('p', { class: 'about', text: 'Only analysts and administrators can download files.' }))
+  const meanwhile = files.some(file => file.name.startsWith('checkpoints/')) ? ' While it waits, you can download its last model.' : ''
+  const status = html('p', { class: 'about', role: 'status', text: job.ended ? '' : `Results appear here when the job ends.${meanwhile}` })
   const buttons = files.map(({ name, size, sha256 }) =>
     set(downloadButton(job, name, status, `${name} `, html('small', { text: bytes(size) })), { title: `SHA-256 ${sha256}` }))
   return card('Downloads', html('p', { class: 'buttons' }, ...buttons), status)

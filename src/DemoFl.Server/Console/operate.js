@@ -2,7 +2,7 @@
 
 import { askFirst } from './confirm.js'
 import { set } from './draw.js'
-import { AWAY, TIMEOUT, administratorToken, textOf } from './session.js'
+import { AWAY, TIMEOUT, administratorToken, lacksRole, textOf } from './session.js'
 
 const $ = id => document.getElementById(id)
 
@@ -49,7 +49,7 @@ export const remove = node => sure(
   `remove/${node.id}`)
 
 export function drawOperations({ run }) {
-  const operable = run.operable && !run.outcome
+  const operable = run.operable && !run.outcome && !lacksRole('administrator')
   set($('operate'), { hidden: !operable })
   for (const cell of document.querySelectorAll('th.operate')) set(cell, { hidden: !operable })
   shownJob = run.job

@@ -14,11 +14,15 @@ export const session = { results: null, heard: 0, isStale: false }
 
 let token = sessionStorage.getItem(KEY)
 let prompt = ''
+let isDismissed = false
 let polled = 0
 let polling = false
 let changed = () => {}
 
 export const isSignedIn = () => Boolean(token)
+
+/** Whether the user has signed in with a role that is none of these. Without a token, an action asks for one. */
+export const lacksRole = (...roles) => isSignedIn() && Boolean(session.results) && !roles.includes(session.results.role)
 
 /** The token of an administrator who has signed in; otherwise null. */
 export const administratorToken = () => (session.results?.role === 'administrator' ? token : null)
@@ -88,6 +92,11 @@ async function poll() {
 export function listenToSession(redraw) {
   changed = redraw
   $('sign-out').addEventListener('click', () => useToken(null))
+  $('close-sign-in').addEventListener('click', () => {
+    prompt = ''
+    isDismissed = true
+    changed()
+  })
   $('sign-in').addEventListener('submit', event => {
     event.preventDefault()
     const typed = $('access-token').value.trim()
@@ -101,7 +110,8 @@ export function listenToSession(redraw) {
 export function drawSession({ locked, hidesJobs, listed, hasMembers, link }) {
   if ((locked ? token : listed || hasMembers) && link !== 'lost' && !polling && Date.now() - polled >= POLL) poll()
   const { user, role } = session.results ?? {}
-  set($('sign-in'), { hidden: !(prompt || ((locked || hidesJobs) && !token)) })
+  set($('sign-in'), { hidden: !(prompt || ((locked || (hidesJobs && !isDismissed)) && !token)) })
+  set($('close-sign-in'), { hidden: Boolean(locked) && !token })
   set($('sign-in-reason'), { text: prompt })
   set($('unencrypted'), { hidden: isSecureContext })
   set($('account'), { hidden: !user })

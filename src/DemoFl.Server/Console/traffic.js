@@ -17,7 +17,10 @@ const counted = []
 
 export function drawLoad({ load, offset }) {
   const now = Date.now() + offset
-  if (counted.length > 0 && (load.traffic.up < counted.at(-1).up || now - counted.at(-1).now > 10_000)) counted.length = 0
+  const before = counted.at(-1)
+
+  // Each turn of a job counts from zero.
+  if (before && (load.traffic.up < before.up || load.traffic.down < before.down || now - before.now > 10_000)) counted.length = 0
   if (counted.length === 0 || now - counted.at(-1).now > 900) counted.push({ now, up: load.traffic.up, down: load.traffic.down })
   if (counted.length > SAMPLES) counted.shift()
   const rates = counted.slice(1).map((c, i) => {

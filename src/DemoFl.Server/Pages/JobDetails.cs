@@ -17,11 +17,11 @@ internal sealed class JobDetails
     public const string ResultFile = "result.json";
     private const string PageFile = "result.html";
 
-    /// <summary>The files that a job's page is read from.</summary>
-    public static readonly string[] Sources = [RunReport.FileName, ResultFile, PageFile, FigureFile.Name];
-
     /// <summary>Keyed by a job's immutable record, so an entry disappears when the job changes or is deleted.</summary>
     private readonly ConditionalWeakTable<JobEntry, CachedSummary> _summaries = [];
+
+    /// <summary>Whether a job's page is read from this file.</summary>
+    public static bool IsSource(string name) => name is RunReport.FileName or ResultFile or PageFile || FigureFile.IsName(name);
 
     public JobSummary SummaryOf(JobsView jobs, JobEntry job)
     {
@@ -42,7 +42,7 @@ internal sealed class JobDetails
         var report = ReportOf(jobs, job);
         var result = ResultOf(jobs, job);
         var curves = JobCurves.Of(report.Content ?? new RunReport());
-        var files = jobs.Store.FilesOf(job);
+        var files = FilesOf(jobs, job);
         var figure = FigureOf(jobs, job, result.Content as JsonObject);
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         var summary = Summarise(jobs, job, curves) with { Actions = JobOperations.OfferedTo(caller, job, jobs.Store) };
@@ -73,9 +73,38 @@ internal sealed class JobDetails
         )
         {
             Sites = job.HasModel ? report.Content?.Sites : SitesOfQuery(job, folder, result.Content),
+            Figures = FurtherFigures(jobs, job, files),
         };
 
         JobFileRow FileRow(JobFileInfo file) => new(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file));
+    }
+
+    /// <summary>The files for download. A job that waits for a site also has its last model, since that wait can be long.</summary>
+    public static IReadOnlyList<JobFileInfo> FilesOf(JobsView jobs, JobEntry job)
+    {
+        var files = jobs.Store.FilesOf(job);
+        string folder = jobs.Store.FolderOf(job.Number);
+        bool waits = job is { HasModel: true, Waiting: not "" } && !JobStore.IsOver(job);
+        if (!waits || JobFolder.LastCheckpoint(folder, job.RoundsCommitted) is not { } path || !JobFolder.IsPublished(path))
+        {
+            return files;
+        }
+
+        return [.. files, JobFolder.Describe(folder, $"{RunFiles.Checkpoints}/{Path.GetFileName(path)}")];
+    }
+
+    private static Dictionary<string, string> FurtherFigures(JobsView jobs, JobEntry job, IEnumerable<JobFileInfo> files)
+    {
+        Dictionary<string, string> figures = [];
+        foreach (string name in files.Select(file => file.Name).Where(name => FigureFile.IsName(name) && name != FigureFile.Name))
+        {
+            if (Read(jobs, job, name, Encoding.UTF8.GetString).Content is { } figure)
+            {
+                figures[name] = figure;
+            }
+        }
+
+        return figures;
     }
 
     /// <summary>A query that was stopped or has failed has no result, and its sites are only in its journal.</summary>

@@ -46,12 +46,14 @@ internal sealed class JobOperations(CurrentRun current, AuditLog audit, JobsServ
             return mayChange ? [Stop] : [];
         }
 
+        // A job of functions does nothing without the script that makes its calls.
+        string[] repeat = job.IsDriven ? [] : [Retry];
         if (!mayChange)
         {
-            return [Retry];
+            return repeat;
         }
 
-        return job.State == JobState.Succeeded ? [Retry, Delete] : [Resume, Retry, Delete];
+        return job.State == JobState.Succeeded ? [.. repeat, Delete] : [Resume, .. repeat, Delete];
     }
 
     /// <summary>Takes an action for a user who has <see cref="NeededRole"/>. Returns the HTTP status and a line for that user.</summary>

@@ -90,9 +90,23 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         return summary with
         {
             Plan = summary.Plan?.InOverview(job, current, caller),
-            Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting,
+            Waiting = WithWait(jobs, job, caller).Waiting,
             Actions = JobOperations.OfferedTo(caller, job, jobs.Store),
         };
+    }
+
+    /// <summary>The job with the reason for its wait. Between two calls, its own run does not notice that a site is paused.</summary>
+    private JobEntry WithWait(JobsView jobs, JobEntry job, Caller? caller)
+    {
+        job = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow());
+        if (job is not { State: JobState.Running, HasModel: false, Waiting: "" } || current.RunFor(caller) is not { } run)
+        {
+            return job;
+        }
+
+        var paused = current.NodesFor(caller).Where(node => node.Paused && !node.WithoutData).Select(node => node.Name);
+        string[] sites = [.. paused.Intersect(run.Contacts.Values)];
+        return sites is [] ? job : new JobEntry(job) { Waiting = $"{string.Join(", ", sites)} (its owner has paused the node)" };
     }
 
     private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
@@ -112,8 +126,8 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         };
         if (jobs.Store.Cluster is { } cluster)
         {
-            string[] read = wanted is null ? JobDetails.Sources : [wanted];
-            await cluster.FetchAsync(job, JobStore.Listed(job).Where(f => read.Contains(f.Name)), http.RequestAborted);
+            var read = JobStore.Listed(job).Where(file => wanted is null ? JobDetails.IsSource(file.Name) : file.Name == wanted);
+            await cluster.FetchAsync(job, read, http.RequestAborted);
         }
 
         await (
@@ -126,10 +140,9 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     private Task AnswerAsync(HttpContext http, string[] route, Caller? caller, JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
-        var now = clock.GetUtcNow();
         if (route is [_])
         {
-            var detail = JobDetails.Of(jobs, jobs.Store.WithPlaceInQueue(job, now), caller);
+            var detail = JobDetails.Of(jobs, WithWait(jobs, job, caller), caller);
             return WriteAsync(http, detail, ResultsJson.Default.JobDetail);
         }
 
@@ -142,7 +155,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
             }
         }
 
-        if (route is [_, "files", var name] && jobs.Store.FilesOf(job).Any(file => file.Name == name))
+        if (route is [_, "files", var name] && JobDetails.FilesOf(jobs, WithWait(jobs, job, caller)).Any(file => file.Name == name))
         {
             return DownloadAsync(http, caller!, job, folder, name);
         }

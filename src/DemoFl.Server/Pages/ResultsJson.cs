@@ -67,6 +67,9 @@ internal sealed record JobDetail(
 {
     /// <summary>The sites in the job's sums, and the other members; null if they are not known.</summary>
     public ModelSites? Sites { get; init; }
+
+    /// <summary>The result's other figures, such as those of a plan's questions, by the names of their files.</summary>
+    public IReadOnlyDictionary<string, string> Figures { get; init; } = new Dictionary<string, string>();
 }
 
 /// <summary>A file for download, with its size in bytes.</summary>

@@ -32,7 +32,7 @@ const WITHDRAWN = 'Its job has ended, so it needs no decision. You are asked aga
 
 const KINDS = {
   plan: 'a study plan', sites: 'a changed set of sites', reading: 'a reading of your columns', roster: 'new members', code: 'a job’s code',
-  figures: 'your site’s own figures', person: 'the column of persons',
+  figures: 'your site’s own figures', person: 'the column of persons', guarantee: 'a limit of your protection',
 }
 
 const ACTIONS = {
@@ -80,6 +80,7 @@ function linkTo(request) {
   return html('li', {}, html('a', { class: 'card choice', href: addressOf(request), 'data-risk': request.text.risk },
     html('div', { class: 'head' }, html('h2', { text: nameOf(request) }), chipsOf(request)),
     html('div', { class: 'what', text: request.title }),
+    html('p', { class: 'gist', hidden: !request.gist, text: request.gist }),
     html('p', { class: 'about', text: originOf(request) + (request.author ? `, from ${request.author}` : '') }),
     html('p', { class: 'next', text: CHOICES[request.state].next })))
 }

@@ -74,7 +74,11 @@ internal sealed class FunctionsParty(ISiteCalls? calls) : IPartySubject
         try
         {
             var result = await calls.ResultOfAsync(call, order, cancellation);
-            return new CallAnswer(call.Layout, result, sites, order.Participants.IndexOf(node.Id)) { Versions = calls.Versions };
+            return new CallAnswer(call.Layout, result, sites, order.Participants.IndexOf(node.Id))
+            {
+                Versions = calls.Versions,
+                Form = call.Layout is ReleasedLayout ? AnswerForm.Table : AnswerForm.Summed,
+            };
         }
         catch (CallFaultException failure)
         {
