@@ -28,7 +28,8 @@ internal sealed class CanaryFederation : IAsyncDisposable
         string clip = Pattern.Clip.ToString("R", CultureInfo.InvariantCulture);
 
         // With a clip the canary is in the first round, whose roll call would hold its upload back until the others have trained.
-        string[] clipping = clips ? ["max-samples=1000", $"clip={clip}", "on-party-lost=continue"] : [];
+        string[] withoutRollCall = layout == "plain" ? [] : ["on-party-lost=continue"];
+        string[] clipping = clips ? ["max-samples=1000", $"clip={clip}", .. withoutRollCall] : [];
         string[] settings =
         [
             $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "rounds=3",

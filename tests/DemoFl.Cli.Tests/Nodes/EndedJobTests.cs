@@ -83,9 +83,9 @@ public sealed class EndedJobTests : FolderTests
         Assert.Equal("Job 7: pilot", job.Title);
         Assert.StartsWith("The analyst is ana. Run ", job.Lines[0], StringComparison.Ordinal);
         string[] kinds = [.. job.Lines[1..].Select(line => line[..line.LastIndexOf(", ", StringComparison.Ordinal)])];
-        Assert.Contains("Preparation of tables: 1 masked answer", kinds);
-        Assert.Contains("Training: 3 masked answers", kinds);
-        Assert.Contains("Evaluation on held-out rows: 1 masked answer", kinds);
+        Assert.Contains("Preparation of tables: 1 answer hidden in a sum", kinds);
+        Assert.Contains("Training: 3 answers hidden in a sum", kinds);
+        Assert.Contains("Evaluation on held-out rows: 1 answer hidden in a sum", kinds);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class EndedJobTests : FolderTests
 
         var job = Assert.Single(new LogPanels(new([], "alice", owner, DataSettings.Empty, null!, null!)).Transmissions().Entries);
 
-        Assert.Equal(["The analyst is not stated. Run 0f.", $"Training: 1 masked answer, {Bytes.Show(6653520)}"], job.Lines);
+        Assert.Equal(["The analyst is not stated. Run 0f.", $"Training: 1 answer hidden in a sum, {Bytes.Show(6653520)}"], job.Lines);
     }
 
     private static async Task WaitForApprovalAsync(StandingFederation federation, JobStore queue, string keys)
