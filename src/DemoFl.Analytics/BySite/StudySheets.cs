@@ -13,7 +13,7 @@ internal static class StudySheets
     public static string? ObstacleTo(StudyFindings findings) =>
         findings.BySite is null
             ? "a site can estimate only a model's first term, unscaled and in no interaction or spline, and without a random intercept; "
-                + "change the formula"
+                + "nor with periods, imputations, or a family other than gaussian, binomial and poisson; change the question"
             : null;
 
     /// <summary>The result of a question outside a plan, with the sites' figures if the job has asked for them.</summary>

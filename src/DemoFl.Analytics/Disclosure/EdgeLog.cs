@@ -21,6 +21,9 @@ internal sealed partial record LoggedEdges(string Question, string Clock, string
     /// <summary>False for curves at level strict.</summary>
     public bool IsPooled { get; init; }
 
+    /// <summary>For a Cox model's risks, the settings of its covariates; otherwise null.</summary>
+    public BaselineUse? Risks { get; init; }
+
     /// <summary>The entry of a question about curves. A condition on the time divides it as an edge does.</summary>
     public static LoggedEdges Of(Study study, OwnerTable table)
     {
@@ -30,7 +33,7 @@ internal sealed partial record LoggedEdges(string Question, string Clock, string
         var keys = conditions.Select(condition => condition.Key).Order(StringComparer.Ordinal).Prepend(time.Key);
         var names = time.Fields.ToDictionary(field => field.ToString(CultureInfo.InvariantCulture), table.NameOf);
         string clock = FieldKey().Replace(string.Join(' ', keys), field => $"`{names.GetValueOrDefault(field.Value[1..], field.Value)}`");
-        return new LoggedEdges($"{question}", clock, [.. names.Values]) { Edges = study.CurveEdges.Times, IsPooled = question.PoolsSteps };
+        return new LoggedEdges($"{question}", clock, [.. names.Values]) { Edges = study.CurveEdges.Times, IsPooled = study.Analysis.PoolsSteps };
     }
 
     [GeneratedRegex("#[0-9]+")]
@@ -57,7 +60,10 @@ internal sealed class EdgeLog(OwnerTableSource source)
         return earlier.Exists(entry => entry.Clock == asked.Clock) ? [] : [.. earlier];
     }
 
-    /// <summary>Logs the edges that a question has declared, if any is new.</summary>
+    /// <summary>The risks that Cox models have given.</summary>
+    public IEnumerable<BaselineUse> Risks() => Read(out _).Select(entry => entry.Risks).OfType<BaselineUse>();
+
+    /// <summary>Logs the edges that a question has declared and the settings of its risks, if any is new.</summary>
     /// <exception cref="NoAnswerException">They may lie close to logged ones.</exception>
     public void Enter(RoundOrder order, TableQuery query, Study study, QueryLog log)
     {
@@ -67,19 +73,20 @@ internal sealed class EdgeLog(OwnerTableSource source)
         }
 
         // Asking the owner can take long, so it happens outside the lock.
-        var asked = LoggedEdges.Of(study, query.Table);
+        var asked = LoggedEdges.Of(study, query.Table) with { Risks = BaselineUse.Of(study, query.Table, query.Rows.Length) };
         int length;
         do
         {
             var earlier = Read(out length);
             double[] known = EdgesOn(asked, earlier);
-            if (Array.TrueForAll(asked.Edges, edge => Rounding.Search(known, edge, TimeGrid.Error) >= 0))
+            bool hasNewEdges = Array.Exists(asked.Edges, edge => Rounding.Search(known, edge, TimeGrid.Error) < 0);
+            if (!hasNewEdges && (asked.Risks is null || earlier.Exists(entry => asked.Risks.Repeats(entry.Risks))))
             {
                 return;
             }
 
             var wasConsidered = study.CurveEdges.WasConsidered;
-            if (wasConsidered is not null && !Array.TrueForAll(known, wasConsidered))
+            if (hasNewEdges && wasConsidered is not null && !Array.TrueForAll(known, wasConsidered))
             {
                 throw new NoAnswerException("other curves on the same times have been answered meanwhile; ask again");
             }

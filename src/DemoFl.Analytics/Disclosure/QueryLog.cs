@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -27,6 +28,9 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
     public StepLog Steps => new(source, Earlier);
 
     public EdgeLog Edges => new(source);
+
+    /// <summary>Null for a dataset without a disclosure log.</summary>
+    public ImputationLog? Imputations => source.KeepsBook ? new(source.Book) : null;
 
     public CountNoise Noise => new(Book.Key);
 

@@ -43,7 +43,7 @@ internal sealed class PlanEvaluation
             _preview = _questions is []
                 ? null
                 : new DisclosurePreview(source, _questions.Select(q => (q.Name, _plan.QuestionOf(q))), cancellation);
-            Findings = _preview?.Findings() ?? [];
+            Findings = _preview is null ? [] : [.. _preview.Findings(), .. OwnBaselines(_preview, source)];
             alone = skipsAnswered ? [] : _preview?.FindingsAlone() ?? [];
         }
         catch (Exception e) when (DisclosurePreview.IsFailure(e))
@@ -99,6 +99,24 @@ internal sealed class PlanEvaluation
     /// <summary>Whether a site's rows all lie in one of the groups that a question compares.</summary>
     private static bool HasOneGroup(Study study, StudyRows rows) =>
         study.Analysis.Compared.Any(variable => variable.HasLevels && rows[variable].Distinct().Count() == 1);
+
+    private IEnumerable<DisclosureFinding> OwnBaselines(DisclosurePreview preview, OwnerTableSource source)
+    {
+        List<BaselineUse>? uses = null;
+        foreach (var question in _questions.Where(question => question.Keys.At is not null))
+        {
+            var study = Study.Of(StudyState.Of(_plan.QuestionOf(question)));
+            var rows = preview.RowsOf(study);
+            var use = BaselineUse.Of(study, rows.Table, rows.Count)!;
+            uses ??= [.. new EdgeLog(source).Risks()];
+            if (use.FindingOf(question.Name, (CoxAnalysis)study.Analysis, Math.Max(question.Sites.Length, _plan.MinSites), uses) is { } found)
+            {
+                yield return found;
+            }
+
+            uses.Add(use);
+        }
+    }
 
     private IEnumerable<DisclosureFinding> OwnGroups()
     {

@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 internal readonly record struct RowFit(double Residual, double Weight, double Deviance)
 {
     /// <summary>Caps the log mean above any real count, so that an overshooting step fits the sums and can then be halved.</summary>
-    private const double LargestLog = 60;
+    public const double LargestLog = 60;
 
     /// <param name="family">The distribution family.</param>
     /// <param name="target">The target: a real number, a proportion, or a count.</param>

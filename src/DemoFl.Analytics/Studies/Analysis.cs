@@ -36,6 +36,9 @@ internal abstract class Analysis
     /// <summary>The model of the weights, if any. Its fit reaches the method as <see cref="Study.Weighting"/>.</summary>
     public Propensity? Propensity { get; }
 
+    /// <summary>The imputation of its missing values; null if incomplete rows are left out.</summary>
+    public virtual Imputation? Imputation => null;
+
     /// <summary>The groups, such as patients with several rows, that minimum counts refer to; null for rows.</summary>
     public virtual RowExpression? Unit => null;
 
@@ -78,6 +81,9 @@ internal abstract class Analysis
     /// <summary>The outcome, if it is a survival time.</summary>
     public virtual SurvivalOutcome? Survival => null;
 
+    /// <summary>Whether its curves have the steps of <see cref="PooledCurves"/>.</summary>
+    public virtual bool PoolsSteps => false;
+
     /// <summary>Whether the method screens, counts and reports its rows itself. Otherwise <see cref="StudyProcedure"/> does.</summary>
     public virtual bool CountsOwnRows => false;
 
@@ -103,6 +109,9 @@ internal abstract class Analysis
             _ => throw StudyState.Invalid(),
         };
 
+    /// <summary>Asks for the sums that no imputed value enters, so that all imputations share them.</summary>
+    public virtual Task BeginAsync(Study study) => Task.CompletedTask;
+
     /// <summary>Asks for the method's sums, and returns its findings. The task stays incomplete if a sum is missing.</summary>
     /// <exception cref="StudyRefusal">The data do not allow an answer.</exception>
     public abstract Task<StudyFindings> RunAsync(Study study);
@@ -124,6 +133,17 @@ internal abstract class Analysis
             Subsets = [.. Groupings.UnionBy(conditions, grouping => grouping.Key).SelectMany(rows.GroupsOf)],
         };
         return new RowSelection(rows, query, rows.DigestOf($"{Question}", fields));
+    }
+
+    /// <summary>The ascending times of a key.</summary>
+    /// <exception cref="ExpressionException">They are too many, or one is negative.</exception>
+    public double[] TimesOf(string? list)
+    {
+        var items = list is null ? [] : ExpressionParser.ParseList(list).SelectMany(item => item.Items);
+        double[] times = [.. items.Select(Scope.Constant).Distinct().Order()];
+        return times is [< 0, ..] or { Length: > SurvivalAnalysis.MaxTimes }
+            ? throw new ExpressionException(list!, $"list at most {SurvivalAnalysis.MaxTimes} times, none of them negative")
+            : times;
     }
 
     /// <summary>Binds a comma-separated list.</summary>
@@ -152,6 +172,9 @@ internal record StudyFindings(Study Study, TaskResult Result)
 
     /// <summary>The figures that each site can compute on its own rows; null if the question has none.</summary>
     public SiteAnalysis? BySite { get; init; }
+
+    /// <summary>The model behind the result; null for any other method.</summary>
+    public FittedModel? Fitted { get; init; }
 }
 
 /// <summary>Sums of each term times each value, over the cohort's rows that also have <see cref="Complete"/>.</summary>
@@ -164,4 +187,8 @@ internal sealed record Products(RowExpression[][] Terms, RowExpression[] Values)
 }
 
 /// <summary>Ends a question without a result. The message gives the cause and a way out.</summary>
-internal sealed class StudyRefusal(string message) : Exception(message);
+internal sealed class StudyRefusal(string message) : Exception(message)
+{
+    /// <summary>Whether a fit has found no maximum at which all sites give their sums.</summary>
+    public bool IsOfConvergence { get; init; }
+}

@@ -41,7 +41,7 @@ internal sealed record Study
     public int MinSites => Math.Min(State.MinSites ?? DefaultMinSites, State.Parties.Length);
 
     /// <summary>The only source of numbers from the sites.</summary>
-    public PooledSums Sums { get; }
+    public PooledSums Sums { get; private init; }
 
     /// <summary>Asks <see cref="Sums"/> for tables of counts.</summary>
     public PooledCells Cells => new(Sums, SmallCells);
@@ -55,27 +55,30 @@ internal sealed record Study
     /// <summary>The fitted propensity weights. Null if the question has none, and for the fit of the propensity model itself.</summary>
     public PropensityFit? Weighting { get; private init; }
 
+    /// <summary>Whether this is a <see cref="Branch"/> whose warnings nobody reads.</summary>
+    public bool IsFurtherImputation { get; private init; }
+
     public FigureLabels FigureLabels => new(this);
 
     // The collectors. Most replays stop in mid-procedure, at a missing sum or a refusal, so a return value could not carry their entries.
 
     /// <summary>Collects warnings and notes for the result. A refusal repeats those that may explain it.</summary>
-    public List<Diagnostic> Diagnostics { get; } = [];
+    public List<Diagnostic> Diagnostics { get; private init; } = [];
 
     /// <summary>Names variables and categories for the result, and collects the parts of merged categories.</summary>
-    public StudyLabels Labels { get; }
+    public StudyLabels Labels { get; private init; }
 
     /// <summary>Collects the number of sites behind each estimate, for the result and for the owners' consent to too few.</summary>
-    public InformingSites InformingSites { get; }
+    public InformingSites InformingSites { get; private init; }
 
     /// <summary>Collects the entry that a site writes to its disclosure log before it answers.</summary>
-    public LoggedWeights LoggedWeights { get; }
+    public LoggedWeights LoggedWeights { get; private init; }
 
     /// <summary>Collects the edges of curves, which a site logs too.</summary>
     public CurveEdges CurveEdges { get; } = new();
 
     /// <summary>Collects the definitions that a site needs to compute its answer.</summary>
-    public SiteVariables SiteVariables { get; } = new();
+    public SiteVariables SiteVariables { get; private init; } = new();
 
     /// <summary>Binds a question to its schema. No step of the analysis runs.</summary>
     /// <param name="state">The question and its sums.</param>
@@ -95,4 +98,24 @@ internal sealed record Study
     }
 
     public Study With(PropensityFit weighting) => this with { Weighting = weighting };
+
+    /// <summary>A copy for one imputation, which gets its sums from <see cref="SharedRounds"/>. The first has the warnings and labels.</summary>
+    public Study Branch(bool isFirst)
+    {
+        var sums = new PooledSums(State with { Sums = [] }, Sums.MaxWords);
+        var diagnostics = isFirst ? Diagnostics : [];
+        return this with
+        {
+            Sums = sums,
+            IsFurtherImputation = !isFirst,
+            Diagnostics = diagnostics,
+            Labels = isFirst ? Labels : new StudyLabels(Analysis.Schema, State.Notes),
+            InformingSites = new InformingSites(State, MinSites, sums, diagnostics),
+            LoggedWeights = new LoggedWeights(Analysis, Cohort, sums, hasDryRun: false),
+            SiteVariables = new SiteVariables(),
+        };
+    }
+
+    /// <summary>A copy that knows what the first branch has found.</summary>
+    public Study After(Study branch) => this with { InformingSites = branch.InformingSites, Weighting = branch.Weighting };
 }

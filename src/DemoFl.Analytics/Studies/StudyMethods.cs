@@ -52,7 +52,7 @@ internal static class StudyMethods
             yield return "Standard errors came from the robust (sandwich) estimator";
         }
 
-        string distribution = model.Freedom is null ? "the normal approximation (Wald)" : "the t distribution";
+        string distribution = model.Freedom is null && model.Pool is null ? "the normal approximation (Wald)" : "the t distribution";
         string refits = model.Freedom is null ? "likelihood-ratio" : "F";
         yield return $"The coefficients' 95 % confidence intervals and two-sided p-values used {distribution}, "
             + $"and terms were assessed by {(model.HasLikelihoodTests ? refits : "Wald")} tests";
@@ -86,7 +86,11 @@ internal static class StudyMethods
             yield return $"Rows were included if {where}";
         }
 
-        if (study.IsStrict || study.Analysis.Required.Count() >= study.Analysis.Variables.Count())
+        if (study.Analysis.Imputation is not null)
+        {
+            yield return "Rows with a missing outcome were left out";
+        }
+        else if (study.IsStrict || study.Analysis.Required.Count() >= study.Analysis.Variables.Count())
         {
             yield return "Rows with a missing value in a variable of the analysis were left out";
         }
@@ -109,7 +113,9 @@ internal static class StudyMethods
 
         if (study.Weighting is { Propensity: var propensity } fit)
         {
-            yield return "Rows had to be complete in the variables of the propensity model";
+            yield return study.Analysis.Imputation is null
+                ? "Rows had to be complete in the variables of the propensity model"
+                : "The propensity model was fitted in each imputation";
             string weighting = propensity.IsOfTreated
                 ? "weights of 1 for the treated and the odds of treatment for the controls"
                 : "the inverse probability of treatment";

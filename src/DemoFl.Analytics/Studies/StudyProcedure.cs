@@ -32,7 +32,10 @@ internal static class StudyProcedure
     {
         var analysis = counted.Analysis;
         var prepared = analysis.CountsOwnRows ? counted : await PrepareAsync(counted);
-        var findings = await analysis.RunAsync(prepared);
+        await analysis.BeginAsync(prepared);
+        var findings = await (
+            analysis.Imputation is { } imputation ? ImputedAnalysis.RunAsync(prepared, imputation, RunAsync) : RunAsync(prepared)
+        );
 
         var study = findings.Study;
         var result = RepeatedRows.AddTo(findings.Result, study.Counts);
@@ -49,7 +52,7 @@ internal static class StudyProcedure
         };
     }
 
-    /// <summary>Checks the cohort, and warns of the rows that it leaves out. Returns the study with its persons and weights.</summary>
+    /// <summary>Checks the cohort, and warns of the rows that it leaves out. Returns the study with its persons.</summary>
     private static async Task<Study> PrepareAsync(Study study)
     {
         var counts = study.Counts;
@@ -68,7 +71,14 @@ internal static class StudyProcedure
         study = await RepeatedRows.CheckAsync(study);
         await UndefinedRows.WarnAsync(study);
         await MissingRows.WarnAsync(study, counts.Missing.Rows);
-        return study.Analysis.Propensity is { } propensity ? study.With(await PropensityFit.RunAsync(study, propensity)) : study;
+        return study;
+    }
+
+    /// <summary>Fits any propensity weights, and runs the method.</summary>
+    private static async Task<StudyFindings> RunAsync(Study study)
+    {
+        var weighted = study.Analysis.Propensity is { } propensity ? study.With(await PropensityFit.RunAsync(study, propensity)) : study;
+        return await study.Analysis.RunAsync(weighted);
     }
 
     /// <summary>Adds the rows, sites, level and weights behind a result to its details, tables and notes.</summary>

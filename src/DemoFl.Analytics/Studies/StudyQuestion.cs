@@ -32,6 +32,14 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IndependentRows { get; init; }
 
+    public string? Rmean { get; init; }
+    public string? At { get; init; }
+    public string? Periods { get; init; }
+
+    /// <summary>Null if incomplete rows are left out.</summary>
+    public int? Imputations { get; init; }
+
+    public string? Impute { get; init; }
     public string? PhTest { get; init; }
     public string? Propensity { get; init; }
     public string? MaxWeight { get; init; }
@@ -68,10 +76,6 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
         }
     }
 
-    /// <summary>Whether it asks for <see cref="PooledCurves"/>.</summary>
-    [JsonIgnore]
-    public bool PoolsSteps => ExactCurves == false && !IsStrict;
-
     /// <summary>The name in round requests.</summary>
     [JsonIgnore]
     public string Subject => SubjectOf(Task, IsStrict);
@@ -101,6 +105,11 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("hazard-ratio", HazardRatio ? "true" : null),
             ("competing", Competing),
             ("exact-curves", ExactCurves is { } isExact ? $"{isExact}".ToLowerInvariant() : null),
+            ("rmean", Rmean),
+            ("at", At),
+            ("periods", Periods),
+            ("imputations", Imputations is null ? null : $"{Imputations}"),
+            ("impute", Impute),
             ("ph-test", PhTest),
             ("propensity", Propensity),
             ("max-weight", MaxWeight),

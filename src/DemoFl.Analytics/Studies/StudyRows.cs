@@ -20,6 +20,11 @@ internal sealed class StudyRows
     /// <inheritdoc cref="Cohort.NonZero"/>
     private readonly RowExpression[] _nonZero = [];
 
+    /// <summary>For the result of <see cref="With"/>, the rows that have all other values; otherwise null.</summary>
+    private readonly StudyRows? _original;
+
+    private readonly Dictionary<int, double[]> _replaced = [];
+
     public StudyRows(OwnerTable table, int[] used, int missing, CountNoise noise)
     {
         Table = table;
@@ -65,6 +70,20 @@ internal sealed class StudyRows
         Unit = cohort.Unit;
     }
 
+    private StudyRows(StudyRows original, Dictionary<int, double[]> replaced)
+    {
+        Table = original.Table;
+        Noise = original.Noise;
+        Used = original.Used;
+        Missing = original.Missing;
+        Digest = original.Digest;
+        Unit = original.Unit;
+        Cancellation = original.Cancellation;
+        _original = original;
+        _replaced = replaced;
+        _prepared = original._prepared;
+    }
+
     public OwnerTable Table { get; }
 
     /// <summary>The indices in <see cref="Table"/>. Only a constructor sets them, which forgets all values of the earlier ones.</summary>
@@ -81,7 +100,8 @@ internal sealed class StudyRows
     }
 
     /// <summary>These rows by person; null if each row of the table is a different person.</summary>
-    public PersonRows? Persons => field ??= Table.Persons is { } persons ? new PersonRows(persons, Used, Table.RowHashes) : null;
+    public PersonRows? Persons =>
+        field ??= _original?.Persons ?? (Table.Persons is { } persons ? new PersonRows(persons, Used, Table.RowHashes) : null);
 
     /// <summary>Identifies the set of rows.</summary>
     public ulong Digest { get; }
@@ -111,6 +131,9 @@ internal sealed class StudyRows
     /// <summary>Reads the times at which the site's earlier curves have had steps.</summary>
     public Func<double[]> LoggedEdges { get; set; } = () => [];
 
+    /// <summary>Has the site's earlier imputations; null if it keeps none.</summary>
+    public ImputationLog? ImputationLog { get; set; }
+
     private RowExpression? Unit { get; init; }
 
     public double[] this[RowExpression variable]
@@ -120,13 +143,17 @@ internal sealed class StudyRows
             Cancellation.ThrowIfCancellationRequested();
             if (!_columns.TryGetValue(variable.Key, out double[]? column))
             {
-                column = Supplier?.Invoke(variable) ?? Evaluate(variable);
+                bool isAsInOriginal = _original is not null && !variable.Fields.Overlaps(_replaced.Keys);
+                column = Supplier?.Invoke(variable) ?? (isAsInOriginal ? _original![variable] : Evaluate(variable));
                 _columns[variable.Key] = column;
             }
 
             return column;
         }
     }
+
+    /// <summary>The same rows with other values in some fields, none of which selects or sorts them.</summary>
+    public StudyRows With(Dictionary<int, double[]> fields) => new(this, fields);
 
     /// <summary>The rows whose index meets a condition, in the same order. They take their values from these rows.</summary>
     public StudyRows Where(Func<int, bool> holds)
@@ -154,6 +181,11 @@ internal sealed class StudyRows
     /// <summary>The values of a schema field.</summary>
     public double[] ValuesOf(int field)
     {
+        if (_original is not null)
+        {
+            return _replaced.GetValueOrDefault(field) ?? _original.ValuesOf(field);
+        }
+
         if (!_fields.TryGetValue(field, out double[]? values))
         {
             values = IsWholeTable() ? Table[field] : ColumnMath.Gather(Table[field], Used);
@@ -166,7 +198,7 @@ internal sealed class StudyRows
     /// <summary>Computes a variable row by row, without storing it.</summary>
     public Func<int, double> ReaderOf(RowExpression variable)
     {
-        if (_isSorted || variable.UnchangedField is not null)
+        if (_isSorted || _original is not null || variable.UnchangedField is not null)
         {
             return OwnerTable.ReaderOf(variable, ValuesOf);
         }

@@ -312,6 +312,13 @@ internal static class StudyCodes
         "Ask in a plan or at level `audited`, or set `exact-curves` in a project. There, use fewer groups or a shorter `step`."
     );
 
+    public static readonly DiagnosticCode RmeanUnavailable = new(
+        "rmean-unavailable",
+        Analyst,
+        "A curve ends before the horizon of its restricted mean, or is pooled and has no step there.",
+        "Set `rmean` to a time in the table `survival` that every curve has."
+    );
+
     public static readonly DiagnosticCode SurvivalCurveTruncated = new(
         "survival-curve-truncated",
         Analyst,

@@ -35,7 +35,8 @@ internal static class UnsupportedNotation
         ("c seq", "makes a list, which only %in% and arguments such as breaks and levels take; compare with %in%, and not with =="),
         ("scale", "must be a whole variable of a formula; inside an expression, write the numbers, as in scale(age, 60, 10)"),
         ("ns poly offset strata cluster Surv C", "must be a whole variable of a formula, and cannot be part of an expression"),
-        ("tt frailty", "is not supported; a Cox model has no time-dependent or random terms, but takes cluster(x)"),
+        ("frailty", "is not supported; a Cox model has no random terms, but takes cluster(x)"),
+        ("tt", "is a term of a Cox model's formula, and takes one variable; list the ends of its periods in the key periods"),
     ];
 
     public static string OfFunction(string function)

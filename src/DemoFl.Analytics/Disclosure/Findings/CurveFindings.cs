@@ -13,14 +13,14 @@ internal static class CurveFindings
     /// <param name="source">The dataset.</param>
     public static DisclosureFinding[] Of(string name, Study study, OwnerTable table, OwnerTableSource source)
     {
-        if (study is not { Analysis: SurvivalAnalysis, IsStrict: false } || GrantsExactCurves(source))
+        if (study is not { Analysis: SurvivalAnalysis or { PoolsSteps: true }, IsStrict: false } || GrantsExactCurves(source))
         {
             return [];
         }
 
         string[] columns = [.. study.Analysis.Variables.SelectMany(variable => variable.Fields).Select(table.NameOf)];
         var finding = new DisclosureFinding(FindingKind.ExactCurves, [$"'{name}'"], columns);
-        if (!study.State.Question.PoolsSteps)
+        if (!study.Analysis.PoolsSteps)
         {
             return [finding];
         }

@@ -44,6 +44,9 @@ internal enum FindingKind
 
     /// <summary>A comparison across sites, whose groups may lie at one site each.</summary>
     OwnGroup,
+
+    /// <summary>A Cox model's risks at as many settings as there are sites.</summary>
+    OwnBaseline,
     RandomIntercept,
     ExactCurves,
 

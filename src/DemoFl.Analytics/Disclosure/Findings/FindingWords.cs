@@ -158,6 +158,12 @@ internal static class FindingWords
                     + "your site's own. An exact curve shows single events.",
                 "Approve if you would publish your site's own figures. Otherwise deny."
             ),
+            FindingKind.OwnBaseline => new(
+                Risk.Medium,
+                "A model gives risks for so many values of its covariates that they can be solved for your site's own survival curve, "
+                    + "whose steps can have few of your persons.",
+                "Approve if you would publish your site's own curve. Otherwise deny, and ask for fewer values."
+            ),
             FindingKind.ExactCurves => new(
                 Risk.Medium,
                 $"A step of a survival curve can be one person. It shows their {columns}, without name or site. Anyone who knows that "

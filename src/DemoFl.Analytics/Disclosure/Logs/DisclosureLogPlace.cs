@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
@@ -28,6 +29,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         OwnerBook.WeightsPathOf,
         StepLog.PathOf,
         EdgeLog.PathOf,
+        ImputationLog.PathOf,
         LoggedFit.PathOf,
         TrainedRows.PathOf,
     ];

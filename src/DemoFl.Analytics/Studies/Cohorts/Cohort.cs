@@ -20,7 +20,8 @@ internal sealed class Cohort
         NonZero = [.. analysis.RowFactors];
         SortedBy = analysis.Survival?.Time;
         Required = question.IsStrict ? [.. listed, .. analysis.Scope.Derived, .. analysis.Variables] : [.. listed, .. analysis.Required];
-        Required = [.. Required, .. analysis.Propensity?.Model.Variables ?? []];
+        var ofPropensity = analysis.Imputation is null ? analysis.Propensity?.Model.Variables : analysis.Propensity?.Model.Events;
+        Required = [.. Required, .. ofPropensity ?? []];
         Selecting = analysis.Survival?.FollowUp is { } followUp ? [.. Required, followUp] : Required;
         Unit = analysis.Unit;
         if (analysis is { Strata: null, Propensity: { NamesSites: true } bySite })
@@ -36,7 +37,7 @@ internal sealed class Cohort
                 + "use the task survival with hazard-ratio, or a regression without strata";
         }
 
-        var ofVariables = Required.Concat(analysis.Variables).SelectMany(variable => variable.Fields);
+        var ofVariables = Required.Concat(analysis.Variables).Concat(analysis.Imputation?.Columns ?? []).SelectMany(variable => variable.Fields);
         Fields = [.. ofVariables.Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
         {

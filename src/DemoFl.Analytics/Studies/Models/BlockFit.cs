@@ -7,7 +7,8 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>The <see cref="RowFit"/> of each row in a block, times its case weight. Not thread-safe.</summary>
 /// <param name="family">The distribution family.</param>
 /// <param name="capacity">The most rows of a block.</param>
-internal sealed class BlockFit(RegressionFamily family, int capacity)
+/// <param name="link">The link; null for the family's canonical one.</param>
+internal sealed class BlockFit(RegressionFamily family, int capacity, NoncanonicalLink? link)
 {
     private readonly double[] _residuals = new double[capacity];
     private readonly double[] _weights = new double[capacity];
@@ -25,10 +26,13 @@ internal sealed class BlockFit(RegressionFamily family, int capacity)
     public void Compute(ReadOnlySpan<double> outcome, ReadOnlySpan<double> predictor, ReadOnlySpan<double> caseWeights)
     {
         _count = outcome.Length;
-        int done = family == RegressionFamily.Binomial ? ComputeOdds(outcome, predictor) : 0;
+        int done = family == RegressionFamily.Binomial && link is null ? ComputeOdds(outcome, predictor) : 0;
         for (int row = done; row < outcome.Length; row++)
         {
-            (_residuals[row], _weights[row], _deviances[row]) = RowFit.Of(family, outcome[row], predictor[row]);
+            var fit = link?.FitOf(outcome[row], predictor[row]) ?? RowFit.Of(family, outcome[row], predictor[row]);
+            _residuals[row] = fit.Residual;
+            _weights[row] = fit.Weight;
+            _deviances[row] = fit.Deviance;
         }
 
         if (!caseWeights.IsEmpty)

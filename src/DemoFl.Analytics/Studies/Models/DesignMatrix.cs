@@ -18,6 +18,9 @@ internal sealed class DesignMatrix
 
     private readonly ModelFormula _formula;
 
+    /// <summary>The period of each column that has one, by its key.</summary>
+    private readonly Dictionary<string, (int Index, string Label)> _periods = [];
+
     public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
         : this(formula, variables, hasBaseline, RCoding.Of(formula, hasBaseline)) { }
 
@@ -48,6 +51,33 @@ internal sealed class DesignMatrix
                 int[] levels = Array.ConvertAll(factors, factor => factor.Level);
                 var value = Product(Array.ConvertAll(factors, factor => factor.Value));
                 _columns.Add((term, levels, value));
+            }
+        }
+
+        Columns = [.. _columns.Select(column => column.Value)];
+    }
+
+    /// <summary>The same design, in which each term with a variable in <c>tt()</c> has its columns once for each period.</summary>
+    public DesignMatrix(DesignMatrix constant, string[] periods)
+    {
+        Variables = constant.Variables;
+        _formula = constant._formula;
+        foreach (var ofTerm in constant._columns.GroupBy(column => column.Term))
+        {
+            if (!ofTerm.Key.Any(variable => _formula.TimeVarying.Contains(_formula.Variables[variable].Key)))
+            {
+                _columns.AddRange(ofTerm);
+                continue;
+            }
+
+            foreach (var (index, label) in periods.Index())
+            {
+                foreach (var (term, levels, value) in ofTerm)
+                {
+                    var inPeriod = value with { Name = $"{value.Name}:period[{label}]", Key = $"{value.Key} in period {index}" };
+                    _columns.Add((term, levels, inPeriod));
+                    _periods[inPeriod.Key] = (index, label);
+                }
             }
         }
 
@@ -94,6 +124,9 @@ internal sealed class DesignMatrix
 
     /// <summary>The terms that have a column, apart from the intercept.</summary>
     public IEnumerable<int[]> CodedTerms => _columns.Select(column => column.Term).Distinct().Where(term => term is not []);
+
+    /// <summary>The index of the period outside which a column is 0; null if it holds in all.</summary>
+    public int? PeriodOf(RowExpression column) => _periods.TryGetValue(column.Key, out var period) ? period.Index : null;
 
     /// <summary>A column, and the same product with any of its categories replaced by the reference that it is compared with.</summary>
     public RowExpression[] ContrastOf(int column)
@@ -145,8 +178,9 @@ internal sealed class DesignMatrix
     /// </summary>
     public IEnumerable<ModelLine> LinesOf(ICategoryLabels labels)
     {
-        foreach (var (index, (term, levels, _)) in _columns.Index())
+        foreach (var (index, (term, levels, value)) in _columns.Index())
         {
+            string inPeriod = _periods.TryGetValue(value.Key, out var period) ? $" in {period.Label}" : "";
             if (term is not [var one] || levels[0] < 0)
             {
                 var parts = term.Zip(levels, (v, level) =>
@@ -154,13 +188,13 @@ internal sealed class DesignMatrix
                         ? $"{labels.Of(Variables[v] with { Name = Variables[v].Source })}, spline {-1 - level}"
                         : labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
                 );
-                yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
+                yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts) + inPeriod) { Column = index };
                 continue;
             }
 
-            if (index == 0 || _columns[index - 1].Term != term)
+            if (index == 0 || _columns[index - 1].Term != term || PeriodOf(Columns[index - 1]) != PeriodOf(value))
             {
-                yield return new ModelLine(labels.Of(Variables[one]));
+                yield return new ModelLine(labels.Of(Variables[one]) + inPeriod);
                 if (levels[0] > 0)
                 {
                     yield return new ModelLine($"  {labels.Of(Variables[one], 0)}") { IsReference = true };
@@ -189,7 +223,15 @@ internal sealed class DesignMatrix
     {
         var variables = await MergeAsync(study, formula);
         var design = new DesignMatrix(formula, variables, hasBaseline);
-        if (design.Columns.Length > MaxColumns)
+        design.RequireRows(study);
+        await DesignSupport.RequireAsync(study, design, formula);
+        return design;
+    }
+
+    /// <exception cref="StudyRefusal">There is no coefficient, or there are too many for the rows.</exception>
+    public void RequireRows(Study study)
+    {
+        if (Columns.Length > MaxColumns)
         {
             throw new StudyRefusal(
                 $"the model has more than {MaxColumns} coefficients, counting the intercept and those of each category; leave terms "
@@ -198,16 +240,13 @@ internal sealed class DesignMatrix
         }
 
         long allowed = Math.Min(MaxColumns, study.Counts.Rows / RowsPerCoefficient);
-        if (design.Columns.Length == 0 || design.Columns.Length > allowed)
+        if (Columns.Length == 0 || Columns.Length > allowed)
         {
             throw new StudyRefusal(
-                $"the model has {design.Columns.Length} coefficients, and {study.Counts.Rows} rows allow 1 to {allowed} "
+                $"the model has {Columns.Length} coefficients, and {study.Counts.Rows} rows allow 1 to {allowed} "
                     + $"({RowsPerCoefficient} rows for each); change the terms or widen the filter"
             );
         }
-
-        await DesignSupport.RequireAsync(study, design, formula);
-        return design;
     }
 
     public string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));

@@ -34,7 +34,10 @@ internal static class Dominance
                     ? "one person dominates the weights of all sites, and the sums would expose them"
                     : "one row dominates the weights of all sites, and the sums would expose it"
             ) + "; transform skewed columns or check for separation"
-        );
+        )
+        {
+            IsOfConvergence = true,
+        };
 
     /// <summary>
     /// The rule of level strict for clustered errors, in which a person with k rows weighs k² times their squared residual. Ordinary values

@@ -27,7 +27,7 @@ internal sealed record ExposureEffect(string Key, string Label, string? Referenc
     public static ExposureEffect? Of(FittedModel model, ModelLine[] lines, Coefficient[] coefficients)
     {
         var formula = model.Formula;
-        if (formula.Terms is not [[var first], .. var others])
+        if (formula.Terms is not [[var first], .. var others] || formula.TimeVarying.Count > 0)
         {
             return null;
         }
@@ -52,6 +52,7 @@ internal sealed record ExposureEffect(string Key, string Label, string? Referenc
         string?[] key =
         [
             model.Family,
+            model.Study.Analysis.Question.Competing,
             model.Outcome.Key,
             model.Event,
             exposure.Key,

@@ -56,6 +56,21 @@ internal sealed record FittedModel(
     /// <summary>Converts a deviance to minus twice the log-likelihood.</summary>
     public Func<double, double> Criterion { get; init; } = deviance => deviance;
 
+    /// <summary>False for a quasi-likelihood, and after pooling.</summary>
+    public bool HasLikelihood { get; init; } = true;
+
+    /// <summary>The periods of the effects that change over time; null if none does.</summary>
+    public FollowUpPeriods? Periods { get; init; }
+
+    /// <summary>A Cox model's standardised risks, if the question asks for them.</summary>
+    public RiskEstimates? Risks { get; init; }
+
+    /// <summary>The fits of all imputations, which then give the estimates and tests; otherwise null.</summary>
+    public RubinPool? Pool { get; init; }
+
+    /// <summary>The kind of model, as <see cref="ToFindings"/> was given it.</summary>
+    public string Title { get; private init; } = "";
+
     /// <summary>The event that the model is about, such as "status = dead"; null for a numeric outcome.</summary>
     public string? Event { get; init; }
 
@@ -74,7 +89,7 @@ internal sealed record FittedModel(
     public string[] Remarks { get; init; } = [];
 
     /// <summary>The coefficients of the fit's columns.</summary>
-    public double[] Estimates => Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
+    public double[] Estimates => Pool?.Estimates ?? Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
 
     /// <summary>The sentences on how the model was fitted, for <see cref="TaskResult.Methods"/>.</summary>
     public string[] Methods { get; init; } = [];
@@ -96,18 +111,19 @@ internal sealed record FittedModel(
             Rows = Array.ConvertAll(lines, line => (object?[])[line.Label, .. CellsOf(line, all)]),
         };
         ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
+        ResultTable[] further = [.. FurtherTests, .. Periods is null ? [] : (ResultTable[])[Periods.TestsOf(this)]];
         details["formula"] = Question.Formula;
         details["robust"] = IsRobust;
         details["outcomeEvent"] = Event;
-        details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
+        details["logLikelihood"] = HasLikelihood ? JsonOutput.Number(Criterion(Fit.Deviance) / -2) : null;
         ResultTable[] robust =
             IsRobust && HasLikelihoodTests ? [WaldTests() with { Name = "robust-tests", Title = "Robust Wald tests" }] : [];
         ResultTable[] covariance = ShowsCovariance ? [CovarianceOf(all)] : [];
         string formula = $"{Question.Formula}{(Event is null ? "" : $" (event: {Event})")}";
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
         string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
-        ResultTable[] testsToShow = [tests[^1], .. robust, .. FurtherTests];
-        var result = new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance, .. robust])
+        ResultTable[] testsToShow = [tests[^1], .. robust, .. further];
+        var result = new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. further, .. covariance, .. robust])
         {
             Heading = predictors is "" ? subject : $"{subject} on {predictors}",
             Subheading = formula,
@@ -116,11 +132,18 @@ internal sealed record FittedModel(
             Details = details,
             Notes = [.. notes, .. Remarks, .. Notes(all)],
             Figure = ModelForest.Of(this, all, robust.LastOrDefault() ?? tests[^1]),
-            Model = ToFile(),
+
+            // A prediction would need a time.
+            Model = Periods is null ? ToFile() : "",
         };
         var effect = ExposureEffect.Of(this, lines, all);
-        var bySite = effect is not null && Formula.Groups.Random is null ? new SiteEstimates(this, effect).ToAnalysis() : null;
-        return new StudyFindings(Study, result) { Exposure = effect, BySite = bySite };
+        bool isPlain = Formula.Groups.Random is null && Pool is null && GlmVariant.Find(Family) is null or { IsPlain: true };
+        return new StudyFindings(Study, Risks?.AddTo(result, Study) ?? result)
+        {
+            Exposure = effect,
+            BySite = effect is not null && isPlain ? new SiteEstimates(this, effect).ToAnalysis() : null,
+            Fitted = this with { Title = title },
+        };
     }
 
     /// <summary>The JSON of the <see cref="FormulaModel"/>.</summary>
@@ -157,7 +180,6 @@ internal sealed record FittedModel(
     private Coefficient[] Coefficients()
     {
         double[] estimates = Estimates;
-        var distribution = Freedom is { } freedom ? new StudentDistribution(freedom) : StudentDistribution.Normal;
         return Array.ConvertAll(Design.Columns, column =>
         {
             int i = IndexInFit(column);
@@ -168,6 +190,7 @@ internal sealed record FittedModel(
             }
 
             double standardError = Math.Sqrt(Dispersion * Covariance[i][i]);
+            var distribution = new StudentDistribution(Pool?.FreedomOf(i) ?? Freedom ?? double.PositiveInfinity);
             return Coefficient.Of(column.Name, estimates[i], standardError, distribution);
         });
     }
@@ -217,6 +240,11 @@ internal sealed record FittedModel(
         var terms = Design.Terms.Where(term => Design.Droppable.Any(droppable => droppable.Term == term.Term));
         RowExpression[] slopes = [.. Design.Terms.SelectMany(term => term.Columns)];
         var hypotheses = terms.Prepend((Term: "all terms", Columns: slopes));
+        if (Pool is not null)
+        {
+            return Pool.TestsOf(hypotheses.Select(term => (term.Term, IndicesOf(term.Columns))));
+        }
+
         var tests = hypotheses.Select(term => QuadraticTest(term.Term, Estimates, Covariance, IndicesOf(term.Columns)));
         return new(
             "tests",

@@ -3,7 +3,7 @@ using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Linear, logistic and Poisson regression from a formula.</summary>
+/// <summary>A generalised linear model from a formula.</summary>
 internal sealed class GlmAnalysis : ModelAnalysis
 {
     public const string Name = "glm";
@@ -11,6 +11,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <summary>The outcome as the formula states it, before any scaling. Its type fits the family.</summary>
     private readonly RowExpression _outcome;
     private readonly RegressionFamily _family;
+    private readonly GlmVariant _variant;
 
     /// <summary>Null unless the outcome is written with <c>cbind</c>.</summary>
     private readonly Trials? _trials;
@@ -25,6 +26,17 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
         _trials = Trials.Of(Scope, Formula.Response);
         (_family, _outcome) = ChooseFamily(_trials?.Proportion ?? Formula.Bind(Formula.Response), question.Family);
+        _variant = GlmVariant.Find(question.Family) ?? GlmVariant.Of(_family);
+        if (Formula.TimeVarying.Count > 0)
+        {
+            throw new ExpressionException(question.Formula!, "tt() needs the task cox");
+        }
+
+        if (Formula.Groups.Random is not null && !_variant.IsPlain)
+        {
+            throw new ExpressionException(question.Formula!, $"the family {_variant.Name} takes no random intercept; use cluster() instead");
+        }
+
         if (_trials is not null && _family != RegressionFamily.Binomial)
         {
             throw Formula.Response.Error("for the counts of events and of other trials, set family to binomial; a model has one outcome");
@@ -69,8 +81,16 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
 
-    /// <summary>Robust errors sum squared residuals. The other families sum variances, which give a row's further predictors.</summary>
-    public override bool ExposesPairs => IsRobust || (_family != RegressionFamily.Gaussian && Predictors.Skip(2).Any());
+    /// <summary>
+    /// Robust errors sum squared residuals, and a link that is not canonical weights the outcomes. The other families sum variances, which
+    /// give a row's further predictors.
+    /// </summary>
+    public override bool ExposesPairs => IsRobust || !IsCanonical || (_family != RegressionFamily.Gaussian && Predictors.Skip(2).Any());
+
+    /// <summary>Whether it is Zou's modified Poisson regression (American Journal of Epidemiology 159, 2004).</summary>
+    private bool IsOfRisks => _family == RegressionFamily.Poisson && IsRobust && BinaryOutcome.IsOne(_outcome) && Formula.Offsets is [];
+
+    private bool IsCanonical => _variant != GlmVariant.LogBinomial && _variant != GlmVariant.NegativeBinomial;
 
     /// <summary>Whether the formula has <c>(1 | site)</c>, the only group that reads no column.</summary>
     private bool HasRandomSites => Formula.Groups.Random is { Fields.IsEmpty: true };
@@ -79,25 +99,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
     /// <exception cref="ExpressionException">The outcome's type rules the family out.</exception>
     public static (RegressionFamily Family, RowExpression Outcome) ChooseFamily(RowExpression outcome, string? named)
     {
-        var family = named switch
-        {
-            "gaussian" => RegressionFamily.Gaussian,
-            "poisson" => RegressionFamily.Poisson,
-            "binomial" => RegressionFamily.Binomial,
-            _ when outcome.HasLevels || BinaryOutcome.IsOne(outcome) => RegressionFamily.Binomial,
-            _ => RegressionFamily.Gaussian,
-        };
+        var ofType = outcome.HasLevels || BinaryOutcome.IsOne(outcome) ? RegressionFamily.Binomial : RegressionFamily.Gaussian;
+        var family = GlmVariant.Find(named)?.Family ?? ofType;
         bool isBinary = family == RegressionFamily.Binomial || BinaryOutcome.IsOne(outcome);
         return (family, isBinary ? BinaryOutcome.Require(outcome) : outcome.RequireNumber());
     }
-
-    public static string TitleOf(RegressionFamily family) =>
-        family switch
-        {
-            RegressionFamily.Gaussian => "Linear regression",
-            RegressionFamily.Binomial => "Logistic regression",
-            _ => "Poisson regression",
-        };
 
     /// <summary>Checks the outcome and the design, and fits the model without a random intercept.</summary>
     public async Task<GlmFit> FitAsync(Study study, bool withTests)
@@ -135,17 +141,31 @@ internal sealed class GlmAnalysis : ModelAnalysis
             SmallStrata.Check(study, Strata, strata, trials: exposureTotal);
         }
 
-        double intercept = RowFit.EffectsOf(_family, outcomeTotal / exposureTotal) - (offsetTotal / exposureTotal);
-        var model = await FitAsync(study, design, intercept, withTests, SumsAtSite);
+        var linked = _variant == GlmVariant.LogBinomial ? RegressionFamily.Poisson : _family;
+        double intercept = RowFit.EffectsOf(linked, outcomeTotal / exposureTotal) - (offsetTotal / exposureTotal);
+        var shape = _variant == GlmVariant.NegativeBinomial ? await ShapeAsync(study, design, outcome, intercept) : null;
+        NoncanonicalLink? link = shape is null ? null : new NoncanonicalLink.OfCount(shape.Theta);
+        link = _variant == GlmVariant.LogBinomial ? new NoncanonicalLink.OfRisk() : link;
+        var model = await FitWithLinkAsync();
         long? events = _family == RegressionFamily.Binomial && !IsWeighted && _trials is null ? (long)outcomeTotal : null;
-        string familyName = _family.ToString().ToLowerInvariant();
-        model = model with { Family = familyName, Outcome = outcome, Events = events };
-        return new GlmFit(model, _family, strata, LikelihoodConstant: -2 * saturatedLogLikelihood);
+        model = model with { Family = _variant.Name, Outcome = outcome, Events = events };
+        double constant = -2 * (shape?.SaturatedLogLikelihood ?? saturatedLogLikelihood);
+        double? pearson = _variant == GlmVariant.QuasiPoisson ? await PearsonAsync(model) : null;
+        return new GlmFit(model, _variant, strata, constant) { Link = link, Shape = shape, Pearson = pearson };
 
-        LikelihoodSums SumsAtSite(StudyRows rows, NewtonFit fit, bool ofResiduals)
+        async Task<FittedModel> FitWithLinkAsync()
         {
-            var modelled = ModelRows(study, rows, outcome, fit);
-            return SiteSums(rows, modelled, fit, ofResiduals);
+            var expectedSums = link is null ? null : SumsWith(study, outcome, link with { IsExpected = true });
+            try
+            {
+                return await FitAsync(study, design, intercept, withTests, SumsWith(study, outcome, link), expectedSums);
+            }
+            catch (StudyRefusal refusal) when (link is NoncanonicalLink.OfRisk && refusal.IsOfConvergence)
+            {
+                throw new StudyRefusal(
+                    "the log-binomial model has no fit in which every risk is below 1; for risk ratios, set family to poisson, and robust"
+                );
+            }
         }
     }
 
@@ -183,17 +203,18 @@ internal sealed class GlmAnalysis : ModelAnalysis
         var fitted = await FitAsync(study, withTests: HasLikelihoodTests);
         var outcome = BinaryOutcome.Oriented(study, fitted.Model.Outcome, followsWords: false);
         bool isLinear = _family == RegressionFamily.Gaussian;
-        string method = isLinear ? "least squares" : "maximum likelihood";
+        string likelihood = _variant == GlmVariant.QuasiPoisson ? "quasi-likelihood" : "maximum likelihood";
+        string method = isLinear ? "least squares" : likelihood;
         string intercepts = Strata is null ? "without an intercept for each site" : $"with an intercept for each {Strata.Name}";
         bool hasEvent = outcome.HasLevels || _family == RegressionFamily.Binomial;
         var model = fitted.Model with
         {
             Event = _trials?.Counts[0].Name ?? (hasEvent ? BinaryOutcome.EventOf(outcome) : null),
-            Ratio = fitted.Ratio,
+            Ratio = IsOfRisks ? GlmVariant.RiskRatio : _variant.Ratio,
             Remarks = [.. fitted.Model.Remarks, .. SiteRemarks()],
-            Methods = [$"{TitleOf(_family)} was fitted by {method}, {intercepts}"],
+            Methods = [$"{_variant.Title} was fitted by {method}, {intercepts}"],
         };
-        if (model.Design.HasIntercept && !HasRandomSites)
+        if (model.Design.HasIntercept && !HasRandomSites && !study.IsFurtherImputation)
         {
             await ModelConfounding.WarnAsync(model, FittedRows);
         }
@@ -203,11 +224,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
             return await RandomIntercept.AddAsync(model, _family, group, FittedRows, fitted.LikelihoodConstant);
         }
 
-        model = model with { Dispersion = fitted.Dispersion, Freedom = isLinear ? fitted.ResidualFreedom : null };
+        model = model with { Dispersion = fitted.Dispersion, Freedom = fitted.HasDispersion ? fitted.ResidualFreedom : null };
         var tested = fitted with { Model = await WithHeterogeneityAsync(model) };
         return tested.ToFindings();
 
-        GlmRows FittedRows(StudyRows rows) => ModelRows(study, rows, outcome, fitted.Model.Fit);
+        GlmRows FittedRows(StudyRows rows) => ModelRows(study, rows, outcome, fitted.Model.Fit) with { Link = fitted.Link };
     }
 
     protected override Func<StudyRows, int[], bool> InformativeStrata(Study study) => IsInformative;
@@ -288,6 +309,42 @@ internal sealed class GlmAnalysis : ModelAnalysis
         double[] weights = PriorWeights(study, rows);
         double[]? offsets = Formula.Offsets is [] ? null : SumOffsets(rows);
         return new GlmRows(_family, y, columns, weights, offsets) { Clusters = ClusterIds(rows), Persons = rows.Persons };
+    }
+
+    private ModelSums SumsWith(Study study, RowExpression outcome, NoncanonicalLink? link) =>
+        (rows, fit, ofResiduals) => SiteSums(rows, ModelRows(study, rows, outcome, fit) with { Link = link }, fit, ofResiduals);
+
+    /// <summary>A site's rows with their whole linear predictor as the offsets. Those that inform nothing have the weight 0.</summary>
+    private GlmRows Predicted(Study study, StudyRows rows, RowExpression outcome, NewtonFit fit, NoncanonicalLink? link)
+    {
+        var own = ModelRows(study, rows, outcome, fit) with { Link = link };
+        return Strata?.Profile(rows, own, fit.Coefficients) ?? own with { Offsets = own.PredictorAt(fit.Coefficients) };
+    }
+
+    private Task<NegativeBinomialShape> ShapeAsync(Study study, DesignMatrix design, RowExpression outcome, double intercept)
+    {
+        var fit = NewFit(design, [.. Enumerable.Range(0, design.Columns.Length)], intercept);
+        return NegativeBinomialShape.EstimateAsync(study, RefitAsync);
+
+        async Task<Func<StudyRows, GlmRows>> RefitAsync(NoncanonicalLink? link)
+        {
+            var sumsOf = SumsWith(study, outcome, link);
+            fit.Restart();
+            await NewtonRounds.IterateAsync(study, [fit], (rows, current) => sumsOf(rows, current, ofResiduals: false));
+            return rows => Predicted(study, rows, outcome, fit, link);
+        }
+    }
+
+    /// <summary>The sum of a Poisson model's squared Pearson residuals.</summary>
+    private async Task<double> PearsonAsync(FittedModel model)
+    {
+        double[] sum = await model.Study.Sums.SumAsync(1, rows =>
+        {
+            var own = Predicted(model.Study, rows, model.Outcome, model.Fit, link: null);
+            var squares = own.Offsets!.Select(Math.Exp).Zip(own.Outcome, (mean, count) => Math.Pow(count - mean, 2) / mean);
+            return [ColumnMath.Dot([.. squares], own.Weights)];
+        });
+        return sum[0];
     }
 
     private LikelihoodSums SiteSums(StudyRows rows, GlmRows modelled, NewtonFit fit, bool ofResiduals)

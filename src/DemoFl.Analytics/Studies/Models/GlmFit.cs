@@ -6,25 +6,28 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>A converged generalised linear model without a random intercept, and its goodness of fit.</summary>
 /// <param name="Model">The coefficients and their covariance.</param>
-/// <param name="Family">The outcome's distribution.</param>
+/// <param name="Variant">The outcome's distribution.</param>
 /// <param name="Strata">The number of intercepts that stay at the sites; 0 without strata, and for a propensity model.</param>
 /// <param name="LikelihoodConstant">The part of minus twice the log-likelihood that depends on no parameter.</param>
-internal sealed record GlmFit(FittedModel Model, RegressionFamily Family, long Strata, double LikelihoodConstant)
+internal sealed record GlmFit(FittedModel Model, GlmVariant Variant, long Strata, double LikelihoodConstant)
 {
     /// <summary>The residual degrees of freedom.</summary>
     public long ResidualFreedom => Rows - Parameters;
 
-    /// <summary>The factor of the covariance: a linear model's residual variance, which robust errors already include.</summary>
-    public double Dispersion => Family == RegressionFamily.Gaussian && !Model.IsRobust ? Deviance / ResidualFreedom : 1;
+    /// <summary>The link; null for the family's canonical one.</summary>
+    public NoncanonicalLink? Link { get; init; }
 
-    /// <inheritdoc cref="FittedModel.Ratio"/>
-    public string? Ratio =>
-        Family switch
-        {
-            RegressionFamily.Gaussian => null,
-            RegressionFamily.Poisson => "rate ratio",
-            _ => "odds ratio",
-        };
+    /// <summary>The theta of a negative binomial model; otherwise null.</summary>
+    public NegativeBinomialShape? Shape { get; init; }
+
+    /// <summary>The sum of a quasi-Poisson model's squared Pearson residuals; otherwise null.</summary>
+    public double? Pearson { get; init; }
+
+    /// <summary>Whether the variance has a factor that is estimated, so that tests take the t distribution.</summary>
+    public bool HasDispersion => Variant == GlmVariant.Gaussian || (Pearson is not null && !Model.IsRobust);
+
+    /// <summary>The factor of the covariance, such as a linear model's residual variance. Robust errors already include it.</summary>
+    public double Dispersion => HasDispersion && !Model.IsRobust ? (Pearson ?? Deviance) / ResidualFreedom : 1;
 
     private long Rows => Model.Study.Counts.Rows;
 
@@ -44,23 +47,40 @@ internal sealed record GlmFit(FittedModel Model, RegressionFamily Family, long S
             ["nullDeviance"] = NullDeviance,
             ["freedom"] = ResidualFreedom,
         };
-        if (Family == RegressionFamily.Gaussian)
+        if (Variant == GlmVariant.Gaussian)
         {
             return LinearFindings(details);
         }
 
-        if (Family == RegressionFamily.Poisson && !Model.IsRobust && Deviance > 2 * ResidualFreedom)
+        string deviance = $"Deviance {NumberText.Trimmed(Deviance, 6)} on {ResidualFreedom} degrees of freedom";
+        if (Pearson / ResidualFreedom is { } dispersion)
+        {
+            details["dispersion"] = dispersion;
+            var scaled = Model with { Criterion = unscaled => unscaled / dispersion, HasLikelihood = false };
+            return scaled.ToFindings(Variant.Title, details, $"{deviance}; dispersion {NumberText.Of(dispersion)}.");
+        }
+
+        if (Variant == GlmVariant.Poisson && !Model.IsRobust && Deviance > 2 * ResidualFreedom)
         {
             Model.Study.Diagnostics.Add(
-                StudyCodes.Overdispersion.Of("The counts are overdispersed, so the standard errors are too small. Set robust.")
+                StudyCodes.Overdispersion.Of(
+                    "The counts are overdispersed, so the standard errors are too small. "
+                        + "Set robust, or set family to quasipoisson or negative-binomial."
+                )
             );
         }
 
-        var model = Model with { Criterion = deviance => deviance + LikelihoodConstant };
-        double aic = model.Criterion(Deviance) + (2 * Parameters);
+        var model = Model with { Criterion = unscaled => unscaled + LikelihoodConstant };
+        double aic = model.Criterion(Deviance) + (2 * (Parameters + (Shape is null ? 0 : 1)));
         details["aic"] = JsonOutput.Number(aic);
-        string summary = $"Deviance {NumberText.Trimmed(Deviance, 6)} on {ResidualFreedom} degrees of freedom; AIC {aic:0.0}.";
-        return model.ToFindings(GlmAnalysis.TitleOf(Family), details, summary);
+        if (Shape is not null)
+        {
+            details["theta"] = Shape.Theta;
+            details["thetaError"] = JsonOutput.Number(Shape.Error);
+            deviance += $"; theta {NumberText.Of(Shape.Theta)} (std. error {NumberText.Of(Shape.Error)})";
+        }
+
+        return model.ToFindings(Variant.Title, details, $"{deviance}; AIC {aic:0.0}.");
     }
 
     private StudyFindings LinearFindings(JsonObject details)
@@ -83,6 +103,6 @@ internal sealed record GlmFit(FittedModel Model, RegressionFamily Family, long S
         string summary =
             $"Residual SD {NumberText.Of(residualSd)} on {ResidualFreedom} degrees of freedom; "
             + $"R²{within} {rSquared:0.000}, adjusted {adjustedRSquared:0.000}; AIC {aic:0.0}.";
-        return model.ToFindings(GlmAnalysis.TitleOf(Family), details, summary);
+        return model.ToFindings(Variant.Title, details, summary);
     }
 }

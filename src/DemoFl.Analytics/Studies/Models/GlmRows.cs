@@ -17,6 +17,9 @@ internal sealed record GlmRows(
     double[]? Offsets = null
 )
 {
+    /// <summary>The link; null for the family's canonical one.</summary>
+    public NoncanonicalLink? Link { get; init; }
+
     /// <summary>Each row's cluster, whose scores are added before their outer product; null if rows are independent.</summary>
     public double[]? Clusters { get; init; }
 
@@ -88,7 +91,7 @@ internal sealed record GlmRows(
     private LikelihoodSums SegmentSums(int first, int count, double[] coefficients, bool ofResiduals, double[]? rowWeights)
     {
         var products = new BlockProducts(Columns, count);
-        var fits = new BlockFit(Family, products.Length);
+        var fits = new BlockFit(Family, products.Length, Link);
         Span<double> block = stackalloc double[products.Length];
         double deviance = 0;
         double total = 0;
@@ -141,7 +144,8 @@ internal sealed record GlmRows(
                 x[i] = Columns[i][row];
             }
 
-            clusters.Add(row, (Weights?[row] ?? 1) * RowFit.Of(Family, Outcome[row], predictor[row]).Residual, x);
+            var fit = Link?.FitOf(Outcome[row], predictor[row]) ?? RowFit.Of(Family, Outcome[row], predictor[row]);
+            clusters.Add(row, (Weights?[row] ?? 1) * fit.Residual, x);
         }
 
         return clusters.Products(x.Length);

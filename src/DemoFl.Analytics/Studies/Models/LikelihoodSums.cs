@@ -81,5 +81,7 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
         }
     }
 
-    private double At(int row, int column) => Values[1 + width + (row * (row + 1) / 2) + column];
+    public void AddToDiagonal(int index, double value) => At(index, index) += value;
+
+    private ref double At(int row, int column) => ref Values[1 + width + (row * (row + 1) / 2) + column];
 }

@@ -30,6 +30,10 @@ internal abstract class ModelAnalysis : Analysis
         }
     }
 
+    public override Imputation? Imputation => field ??= Imputation.Of(this);
+
+    public override IEnumerable<RowExpression> Required => Imputation is null ? Variables : Variables.Except(Formula.Variables);
+
     public override IEnumerable<RowExpression> Multipliers => Formula.Offsets.Append(_weights).OfType<RowExpression>();
 
     public override IEnumerable<RowExpression> RowFactors => _weights is null ? [] : [_weights];
@@ -106,10 +110,10 @@ internal abstract class ModelAnalysis : Analysis
 
     protected bool IsWeighted => _weights is not null || Propensity is not null;
 
-    protected bool IsRobust => Question.Robust || Propensity is not null || Formula.Groups.Cluster is not null;
+    protected virtual bool IsRobust => Question.Robust || Propensity is not null || Formula.Groups.Cluster is not null;
 
-    /// <summary>Whether terms are tested by refitting. Correlated rows and estimated weights need Wald tests instead.</summary>
-    protected bool HasLikelihoodTests => Propensity is null && Formula.Groups is { Random: null, Cluster: null };
+    /// <summary>Whether terms are tested by refitting. Correlated rows, estimated weights and imputations need Wald tests.</summary>
+    protected virtual bool HasLikelihoodTests => Propensity is null && Imputation is null && Formula.Groups is { Random: null, Cluster: null };
 
     /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
     protected virtual bool AdjustsForClusters => true;
@@ -151,7 +155,7 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Tests whether effects differ between sites, if the formula names strata.</summary>
     protected async Task<FittedModel> WithHeterogeneityAsync(FittedModel model)
     {
-        if (Formula.Groups.Strata is null)
+        if (Formula.Groups.Strata is null || Imputation is not null)
         {
             return model;
         }
@@ -284,7 +288,15 @@ internal abstract class ModelAnalysis : Analysis
     /// <param name="intercept">The intercept to start from.</param>
     /// <param name="withTests">Whether to fit the models without one term too.</param>
     /// <param name="sumsOf">A site's sums.</param>
-    protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept, bool withTests, ModelSums sumsOf)
+    /// <param name="expectedSumsOf">The same with the expected information, if that differs from the observed one.</param>
+    protected async Task<FittedModel> FitAsync(
+        Study study,
+        DesignMatrix design,
+        double intercept,
+        bool withTests,
+        ModelSums sumsOf,
+        ModelSums? expectedSumsOf = null
+    )
     {
         int[] allColumns = [.. Enumerable.Range(0, design.Columns.Length)];
         var full = StartFit(allColumns);
@@ -297,7 +309,13 @@ internal abstract class ModelAnalysis : Analysis
         NewtonFit[] allFits = [full, .. reduced.Select(model => model.Fit)];
         await NewtonRounds.IterateAsync(study, allFits, (rows, fit) => sumsOf(rows, fit, ofResiduals: false));
 
-        var (covariance, remarks) = await CovarianceAsync(study, full, sumsOf);
+        double[][] inverse = full.Covariance!;
+        if (expectedSumsOf is not null)
+        {
+            inverse = new CholeskyFactor(await InformationAsync(study, full, expectedSumsOf, ofResiduals: false)).Inverse();
+        }
+
+        var (covariance, remarks) = await CovarianceAsync(study, full, inverse, expectedSumsOf ?? sumsOf);
         bool showsCovariance = await CrossCells.AllowCovarianceAsync(study, Formula, design.Variables);
         return new FittedModel(study, design, full, covariance, reduced)
         {
@@ -329,7 +347,7 @@ internal abstract class ModelAnalysis : Analysis
     }
 
     /// <summary>A fit of some of the design's columns. It starts from the intercept, with all slopes at 0.</summary>
-    private NewtonFit NewFit(DesignMatrix design, int[] indices, double intercept)
+    protected NewtonFit NewFit(DesignMatrix design, int[] indices, double intercept)
     {
         var columns = Array.ConvertAll(indices, i => design.Columns[i]);
         int interceptColumn = design.HasIntercept ? 0 : -1;
@@ -342,20 +360,25 @@ internal abstract class ModelAnalysis : Analysis
         bool MayDrop(RowExpression column) => mayDropAny || design.IsInteraction(column);
     }
 
-    /// <summary>The covariance in the design's columns, with notes on it: the inverse information, or the sandwich estimator.</summary>
-    private async Task<(double[][] Covariance, string[] Remarks)> CovarianceAsync(Study study, NewtonFit converged, ModelSums sumsOf)
+    private static async Task<double[][]> InformationAsync(Study study, NewtonFit converged, ModelSums sumsOf, bool ofResiduals)
     {
-        var inverseInformation = CreateMatrix.DenseOfRowArrays(converged.Covariance!);
+        double[] sums = await NewtonRounds.SumAsync(study, [converged], (rows, fit) => sumsOf(rows, fit, ofResiduals));
+        return sums is [] ? throw Dominance.RefusalOf(study) : new LikelihoodSums(converged.Columns.Length, sums).Information;
+    }
+
+    /// <summary>The covariance in the design's columns, with notes on it: the inverse information, or the sandwich estimator.</summary>
+    private async Task<(double[][] Covariance, string[] Remarks)> CovarianceAsync(
+        Study study,
+        NewtonFit converged,
+        double[][] inverse,
+        ModelSums sumsOf
+    )
+    {
+        var inverseInformation = CreateMatrix.DenseOfRowArrays(inverse);
         var covariance = inverseInformation;
         if (IsRobust)
         {
-            double[] sums = await NewtonRounds.SumAsync(study, [converged], ScoreProductsAtSite);
-            if (sums is [])
-            {
-                throw Dominance.RefusalOf(study);
-            }
-
-            var scoreProducts = CreateMatrix.DenseOfRowArrays(new LikelihoodSums(converged.Columns.Length, sums).Information);
+            var scoreProducts = CreateMatrix.DenseOfRowArrays(await InformationAsync(study, converged, sumsOf, ofResiduals: true));
             covariance = inverseInformation * (scoreProducts * inverseInformation);
         }
 
@@ -374,7 +397,5 @@ internal abstract class ModelAnalysis : Analysis
 
         double[][] inBasis = covariance.ToRowArrays();
         return (converged.Basis?.Original(inBasis) ?? inBasis, remarks);
-
-        LikelihoodSums ScoreProductsAtSite(StudyRows rows, NewtonFit fit) => sumsOf(rows, fit, ofResiduals: true);
     }
 }

@@ -78,6 +78,9 @@ internal sealed class ModelFormula
 
     public List<RowExpression> Offsets { get; } = [];
 
+    /// <summary>The keys of the variables that are written <c>tt(x)</c>.</summary>
+    public HashSet<string> TimeVarying { get; } = [];
+
     public bool HasIntercept { get; private set; } = true;
 
     /// <summary>The reference category that the formula names for a variable, if any.</summary>
@@ -182,6 +185,7 @@ internal sealed class ModelFormula
                     "put arithmetic in a formula inside I(), as in I(age^2) or I(age / 10)"
                 ),
                 (SyntaxKind.Call, "offset", [var value]) => Offset(value),
+                (SyntaxKind.Call, "tt", [var variable]) => [TimeVaryingTerm(variable)],
                 (SyntaxKind.Call, "ns", _) => [TermOf(Spline(syntax))],
                 (SyntaxKind.Call, "strata", _) => [TermOfStrata(syntax)],
                 _ when Groups.TryAdd(syntax) => [],
@@ -252,6 +256,17 @@ internal sealed class ModelFormula
     {
         Offsets.Add(_scope.Bind(value).RequireNumber());
         return [];
+    }
+
+    private BigInteger TimeVaryingTerm(Syntax variable)
+    {
+        if (Expand(variable) is not [{ IsPowerOfTwo: true } term] || _named.GetAt((int)BigInteger.Log2(term)).Value is not { } named)
+        {
+            throw variable.Error("tt() takes one variable, as in tt(arm)");
+        }
+
+        TimeVarying.Add(named.Key);
+        return term;
     }
 
     private RowExpression Spline(Syntax call)

@@ -42,7 +42,8 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     public double[][]? Covariance { get; set; }
 
     /// <summary>The refusal for a fit that has used up its steps.</summary>
-    public StudyRefusal Divergence => _moving < 0 ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(Columns[_moving].Name);
+    public StudyRefusal Divergence =>
+        _moving < 0 ? new($"the fit did not converge in {MaxSteps} rounds") { IsOfConvergence = true } : Diverges(Columns[_moving].Name);
 
     public static StudyRefusal Collinear(RowExpression column, RowExpression[] others) =>
         new(
@@ -56,6 +57,14 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     {
         double[][] values = Array.ConvertAll(Columns, column => rows[column]);
         return Basis?.Of(values) ?? values;
+    }
+
+    /// <summary>Goes on from the estimate with another likelihood, in the same basis.</summary>
+    public void Restart()
+    {
+        Deviance = double.PositiveInfinity;
+        Covariance = null;
+        Steps = 0;
     }
 
     /// <summary>Goes halfway back to the last accepted point; false if there is none.</summary>
@@ -163,5 +172,8 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     }
 
     private static StudyRefusal Diverges(string column) =>
-        new($"the fit does not converge: '{column}' separates the outcome perfectly; drop it or merge rare categories");
+        new($"the fit does not converge: '{column}' separates the outcome perfectly; drop it or merge rare categories")
+        {
+            IsOfConvergence = true,
+        };
 }

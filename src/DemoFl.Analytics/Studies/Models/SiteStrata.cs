@@ -68,11 +68,14 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         var offsets = new double[rows.Count];
         var weights = new double[rows.Count];
         var variances = new double[rows.Count];
+
+        // A row that adds nothing still needs a predictor that its link allows.
+        Array.Fill(offsets, model.Link is null ? 0 : -1);
         double[] predictor = model.PredictorAt(coefficients);
         foreach (int[] stratum in strata.Rows.Where(stratum => IsInformative(model.Family, model.Outcome, stratum)))
         {
             double[] Part(double[] values) => stratum.Length == values.Length ? values : ColumnMath.Gather(values, stratum);
-            var own = new StratumIntercept(model.Family, Part(model.Outcome), Part(model.Weights!), Part(predictor));
+            var own = new StratumIntercept(model.Family, Part(model.Outcome), Part(model.Weights!), Part(predictor)) { Link = model.Link };
             double intercept = own.Solve();
             own.WriteVariances(intercept, stratum, variances);
             foreach (int row in stratum)

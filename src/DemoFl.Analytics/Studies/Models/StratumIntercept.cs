@@ -12,8 +12,15 @@ internal sealed class StratumIntercept(RegressionFamily family, double[] outcome
 {
     private const int MaxSteps = 100;
 
+    /// <summary>The first bracket is certain only under a canonical link. Otherwise it is wider by this.</summary>
+    private const double Margin = 8;
+
+    /// <summary>The link; null for the family's canonical one.</summary>
+    public NoncanonicalLink? Link { get; init; }
+
     /// <summary>
     /// Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.
+    /// The result is NaN if the maximum lies at the link's bound.
     /// </summary>
     public double Solve()
     {
@@ -21,6 +28,13 @@ internal sealed class StratumIntercept(RegressionFamily family, double[] outcome
         double low = link - ColumnMath.Max(predictor);
         double high = link - predictor.Min();
         double intercept = link - (ColumnMath.Sum(predictor) / predictor.Length);
+        if (Link is not null)
+        {
+            intercept = low;
+            high = Math.Min(high + Margin, Link.MaxPredictor - ColumnMath.Max(predictor));
+            low -= Margin;
+        }
+
         for (int step = 0; step < MaxSteps; step++)
         {
             var (score, information) = SumsAt(intercept);
@@ -34,7 +48,7 @@ internal sealed class StratumIntercept(RegressionFamily family, double[] outcome
             intercept = next > low && next < high && Math.Abs(next - intercept) < 0.9 ? next : (low + high) / 2;
         }
 
-        return intercept;
+        return Link is null ? intercept : double.NaN;
     }
 
     /// <summary>Writes each row's weight in the information, at its index among the site's rows.</summary>
@@ -67,7 +81,7 @@ internal sealed class StratumIntercept(RegressionFamily family, double[] outcome
     private void ForEachBlock(int first, int count, double intercept, Action<int, BlockFit> take)
     {
         Span<double> effects = stackalloc double[Math.Min(count, RowMatrix.Block)];
-        var fits = new BlockFit(family, effects.Length);
+        var fits = new BlockFit(family, effects.Length, Link);
         for (int row = first; row < first + count; row += effects.Length)
         {
             int length = Math.Min(effects.Length, first + count - row);

@@ -31,12 +31,17 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
     /// <summary>The curves of survival.</summary>
     public PlottedCurve[] Groups { get; } = [.. LabelGroups(study, by, curves)];
 
+    /// <summary>False for curves that a model has computed.</summary>
+    public bool ShowsAtRisk { get; init; } = true;
+
     private Propensity? Weights => study.Analysis.Propensity;
 
     private double Left => Math.Clamp(SvgCanvas.SwatchWidth + Groups.Max(group => FigureText.WidthOf(group.Label)) + Gap, MinLeft, MaxLeft);
 
     /// <param name="findings">The test or the hazard ratios, as sentences.</param>
     public string OfSurvival(IEnumerable<string> findings) => Draw("Survival curves", "survival probability", Groups, top: 1, findings);
+
+    public string OfStandardised(PlottedCurve[] lines) => Draw("Survival curves", "standardised survival probability", lines, top: 1, []);
 
     /// <param name="cause">The event, if the curves are of one; otherwise null.</param>
     /// <param name="lines">The curves. The axis ends at a round number above them.</param>
@@ -87,7 +92,7 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
 
         // Several causes without groups have colours of their own.
         bool hasSwatches = by is not null && (lines.Length == Groups.Length || Groups.Length <= SeriesStyle.Colours);
-        y += DrawAtRisk(canvas, y, hasSwatches) + 6;
+        y += ShowsAtRisk ? DrawAtRisk(canvas, y, hasSwatches) + 6 : 0;
         return canvas.ToSvg(y + canvas.Caption(y, Caption(lines.Length)));
     }
 
@@ -195,9 +200,9 @@ internal sealed class SurvivalPlot(Study study, RowExpression time, RowExpressio
     private IEnumerable<SurvivalPoint> AtRisk(SurvivalCurve curve)
     {
         var reached = ticks.Where(tick => tick <= curve.Points[^1].Time);
-        return reached.Select(PointAt).DistinctBy(point => point.Time);
+        return reached.Select(PointAt).OfType<SurvivalPoint>().DistinctBy(point => point.Time);
 
-        SurvivalPoint PointAt(double tick) =>
-            curve.At(tick) is { IsCounted: true } own ? own : curve.Points.FindLast(point => point.IsCounted && point.Time <= tick)!;
+        SurvivalPoint? PointAt(double tick) =>
+            curve.At(tick) is { IsCounted: true } own ? own : curve.Points.FindLast(point => point.IsCounted && point.Time <= tick);
     }
 }

@@ -6,7 +6,7 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>A fitted formula as a file: all that a prediction needs, and nothing that stays at a site.</summary>
 /// <param name="Version">The file's format. It comes first, and tells the file from other JSON.</param>
-/// <param name="Family">gaussian, binomial, poisson or <see cref="Cox"/>.</param>
+/// <param name="Family">The name of a <see cref="GlmVariant"/>, or <see cref="Cox"/>.</param>
 /// <param name="Formula">The formula as the analyst wrote it.</param>
 /// <param name="Coefficients">One per column of the design.</param>
 /// <param name="Variables">One per variable of the formula's terms.</param>

@@ -36,7 +36,7 @@ internal sealed class FormulaPredictor
             throw FormulaModel.Invalid(e);
         }
 
-        Require(model.Family is "gaussian" or "binomial" or "poisson" or FormulaModel.Cox);
+        Require(model.Family == FormulaModel.Cox || GlmVariant.Find(model.Family) is not null);
         Require(
             model.Variables.Length == Formula.Variables.Length && !model.Variables.Contains(null) && !model.Coefficients.Contains(null)
         );

@@ -36,7 +36,8 @@ internal sealed class LoggedWeights(Analysis analysis, Cohort cohort, PooledSums
     public QuestionWeights ToEntry()
     {
         var question = analysis.Question;
-        var sets = analysis.Weights.Concat(analysis.Propensity?.Model.Weights ?? []).Select(SetOf);
+        var ofImputation = analysis.Imputation?.WeightsOf(analysis) ?? [];
+        var sets = analysis.Weights.Concat(analysis.Propensity?.Model.Weights ?? []).Concat(ofImputation).Select(SetOf);
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }
 

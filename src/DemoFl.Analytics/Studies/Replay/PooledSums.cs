@@ -19,6 +19,9 @@ internal sealed class PooledSums(StudyState state, int maxWords)
     /// <summary>The number of stored sums that have been handed out.</summary>
     private int _replayed;
 
+    /// <summary>Has the caller of <see cref="Next"/>.</summary>
+    private TaskCompletionSource<double[]>? _waiting;
+
     /// <summary>The longest answer of any round, in 64-bit words.</summary>
     public int MaxWords => maxWords;
 
@@ -42,6 +45,11 @@ internal sealed class PooledSums(StudyState state, int maxWords)
             throw new ExpressionException($"{analysis.Question}", TooLarge);
         }
 
+        if (analysis.Imputation is { } imputation)
+        {
+            values = Math.Max(imputation.MaxValues, imputation.Count * (values + 1));
+        }
+
         return 1 + (ExactSum.Words * (int)Math.Min(values, MaxValues));
     }
 
@@ -59,7 +67,8 @@ internal sealed class PooledSums(StudyState state, int maxWords)
         {
             bool followsFirstDryRun = _replayed == 1;
             Next = followsFirstDryRun ? round with { SignalsPersons = true } : round;
-            return new TaskCompletionSource<double[]>().Task;
+            _waiting = new TaskCompletionSource<double[]>();
+            return _waiting.Task;
         }
 
         if (state.Sums[_replayed] is not { } stored || !round.Fits(stored))
@@ -69,6 +78,15 @@ internal sealed class PooledSums(StudyState state, int maxWords)
 
         _replayed++;
         return Task.FromResult(stored);
+    }
+
+    /// <summary>For a <see cref="Study.Branch"/>: hands out the sum of <see cref="Next"/>. The caller runs on until its next request.</summary>
+    /// <exception cref="InvalidDataException">The sum cannot be this round's.</exception>
+    public void Continue(double[] sum)
+    {
+        var waiting = Next?.Fits(sum) == true ? _waiting! : throw StudyState.Invalid();
+        Next = null;
+        waiting.SetResult(sum);
     }
 
     /// <summary>Sums real numbers, in as many rounds as they need.</summary>

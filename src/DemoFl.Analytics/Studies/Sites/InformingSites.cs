@@ -60,9 +60,9 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
     }
 
     /// <summary>Whether the log-rank test may be computed. The curves do not depend on it.</summary>
-    public async Task<bool> AllowLogRankAsync(SurvivalOutcome outcome, RowExpression by)
+    public async Task<bool> AllowLogRankAsync(SurvivalOutcome outcome, RowExpression by, SiteStrata strata)
     {
-        var round = RoundOf([.. DesignMatrix.IndicatorsOf(by).Chunk(1)], SiteStrata.Sites, outcome.HasEvent) with
+        var round = RoundOf([.. DesignMatrix.IndicatorsOf(by).Chunk(1)], strata, outcome.HasEvent) with
         {
             Redact = counts => Array.ConvertAll(counts, _ => counts.Min()),
         };

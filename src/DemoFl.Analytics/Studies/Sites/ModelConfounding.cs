@@ -45,7 +45,7 @@ internal static class ModelConfounding
             double[] predictor = own.PredictorAt(fit.Coefficients);
             double[] residuals = new double[rows.Count];
             double[] weights = new double[rows.Count];
-            var fits = new BlockFit(own.Family, RowMatrix.Block);
+            var fits = new BlockFit(own.Family, RowMatrix.Block, own.Link);
             for (int row = 0; row < rows.Count; row += RowMatrix.Block)
             {
                 int count = Math.Min(RowMatrix.Block, rows.Count - row);

@@ -22,6 +22,8 @@ internal readonly record struct CauseEvents(long Count, double Weight, double Sq
 /// <summary>Aalen and Johansen's estimate of cumulative incidence, with errors by the infinitesimal jackknife as in R's survfit.</summary>
 internal static class CompetingRisks
 {
+    private const int MaxCompeting = 5;
+
     /// <summary>The causes, of which a row has only the first that applies to it.</summary>
     public static SurvivalOutcome[] Exclusive(SurvivalOutcome[] causes)
     {
@@ -33,6 +35,24 @@ internal static class CompetingRisks
         }
 
         return exclusive;
+    }
+
+    /// <summary>The first cause, with the rows that stay at risk of it.</summary>
+    public static SurvivalOutcome Subdistribution(SurvivalOutcome[] causes)
+    {
+        var any = AnyOf(causes).Event;
+        return causes is [var only] ? only : causes[0] with { Others = (Unless(any, causes[0].Event), any) };
+    }
+
+    /// <summary>Binds the key <c>competing</c>.</summary>
+    /// <exception cref="ExpressionException">It lists too many events, or something else.</exception>
+    public static RowExpression[] EventsOf(Analysis analysis)
+    {
+        string? list = analysis.Question.Competing;
+        var events = list is null ? [] : Array.ConvertAll(analysis.ListOf(list), BinaryOutcome.Require);
+        return events.Length <= MaxCompeting
+            ? events
+            : throw new ExpressionException(list!, $"competing takes at most {MaxCompeting} events; join some in one condition");
     }
 
     /// <summary>An event of any cause. A value other than 0 and 1 stays, so that the site refuses it.</summary>

@@ -22,12 +22,18 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
             throw new StudyRefusal("hazard-ratio needs one row for each person, and some have several; keep one with a filter");
         }
 
+        RequireAllTimes(study, grid, time, key: "hazard-ratio");
+    }
+
+    /// <exception cref="StudyRefusal">Some times lie between those of the grid, which this key does not allow.</exception>
+    public static void RequireAllTimes(Study study, TimeGrid grid, RowExpression time, string key)
+    {
         if (!grid.HoldsAllTimes)
         {
             string cause = study.State.Question.Step is { } step
                 ? $"the step {step} misses some or is too fine; leave step out"
                 : $"'{time.Name}' has too many digits for one; round it, as in {Rounded(time, grid)}";
-            throw new StudyRefusal($"hazard-ratio needs a grid that holds every time, and {cause}");
+            throw new StudyRefusal($"{key} needs a grid that holds every time, and {cause}");
         }
     }
 
@@ -91,7 +97,7 @@ internal sealed class CurveHazardRatio(Study study, RowExpression by, string? re
             Methods = [.. result.Methods, method],
             Figure = plot.OfSurvival([
                 .. compared.Zip(estimates, (group, c) => FindingOf(group, first, c)),
-                .. SurvivalLayout.FindingOf(test),
+                .. SurvivalLayout.FindingOf(study, test),
             ]),
             Notes = [$"{method}{ofEnd}.", ofSites, .. result.Notes],
         };

@@ -74,6 +74,22 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         }
     }
 
+    /// <summary>The hazard of a row whose risk is 1.</summary>
+    public BaselineHazard Baseline()
+    {
+        var (ties, _) = EfronTie.AllOf(sets, risks, weights);
+        return new BaselineHazard(sets, ties, weights, risks, [.. columns.Select((_, column) => MeanStepsOf(column))]);
+
+        double[] MeanStepsOf(int column)
+        {
+            double[] u = new double[ties.Length];
+            double[] v = new double[ties.Length];
+            FillMeans(column, MomentsOf(column), ties, firstSet: 0, u, v);
+            var sums = ties.Select((tie, set) => (tie.QQ * u[set]) - (tie.QQF * v[set]) + (tie.Q * _centres[column]));
+            return [.. sums.Zip(ties, (sum, tie) => tie.Weight / tie.Risk * sum)];
+        }
+    }
+
     private static double CentreOf(double[] column)
     {
         double[] sample = new double[Math.Min(column.Length, CentreSample)];
@@ -196,7 +212,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
 
     private Moments MomentsOf(int column)
     {
-        if (sets.Intervals is not { } intervals)
+        if (sets.Membership is not { } membership)
         {
             return new Moments(underDelayedEntry: null);
         }
@@ -204,7 +220,7 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
         double[] terms = new double[risks.Length];
         ColumnMath.Subtract(columns[column], _centres[column], terms);
         ColumnMath.Multiply(terms, risks, terms);
-        return new Moments(intervals.TotalsOfSets(terms));
+        return new Moments(membership.TotalsOfSets(terms));
     }
 
     /// <summary>Fills in one column's u and v for the next event times, which begin with the given set.</summary>

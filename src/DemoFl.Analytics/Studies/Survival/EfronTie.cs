@@ -29,7 +29,7 @@ internal readonly record struct EfronTie(double Risk, double Weight, double Q, d
     {
         var ties = new EfronTie[sets.Count];
         double[] events = sets.Events;
-        double[]? underDelayedEntry = sets.Intervals?.TotalsOfSets(risks);
+        double[]? underDelayedEntry = sets.Membership?.TotalsOfSets(risks);
         double joined = 0;
         double deviance = 0;
         for (int set = 0; set < ties.Length; set++)

@@ -47,7 +47,7 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
                     + (
                         test is null or { Statistic: double.NaN }
                             ? ""
-                            : ", and cause-specific hazards were compared by a log-rank test stratified by site"
+                            : $", and cause-specific hazards were compared by a log-rank test {LogRankTest.StratificationOf(study)}"
                     ),
                 .. _survival.PoolingMethod,
             ],
@@ -92,7 +92,7 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
         {
             var lines = plot.Groups.Zip(cause.Curves, (group, curve) => group with { Curve = curve });
             var findings = SurvivalLayout
-                .FindingOf(index == 0 ? test : null)
+                .FindingOf(study, index == 0 ? test : null)
                 .Select(finding => $"{finding}, for the cause-specific hazard");
             yield return ($"cause-{index + 1}", plot.OfIncidence(cause.Label, [.. lines], findings));
         }
@@ -150,7 +150,8 @@ internal sealed class IncidenceLayout(Study study, CountedCause[] causes, RowExp
     {
         if (test is not null)
         {
-            yield return $"{test with { Name = $"Log-rank test of the hazard of {causes[0].Outcome.Event.Name}, stratified by site" }}";
+            string name = $"Log-rank test of the hazard of {causes[0].Outcome.Event.Name}, {LogRankTest.StratificationOf(study)}";
+            yield return $"{test with { Name = name }}";
         }
 
         yield return "Aalen-Johansen estimates with log-log intervals. A row with several events counts for the first cause. "

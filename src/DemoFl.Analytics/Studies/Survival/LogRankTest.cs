@@ -3,7 +3,7 @@ using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>The log-rank test, stratified by site: each site sums observed minus expected events, and their covariance.</summary>
+/// <summary>The log-rank test within sites and any further strata: sites sum observed minus expected events, and their covariance.</summary>
 internal static class LogRankTest
 {
     public const string Name = "log-rank";
@@ -15,19 +15,24 @@ internal static class LogRankTest
                 + (question.Competing is null ? "." : " in place of competing.")
         );
 
+    /// <summary>The words "stratified by" with the question's strata.</summary>
+    public static string StratificationOf(Study study) => $"stratified by {StrataOf(study).Name}";
+
     public static async Task<TestResult> RunAsync(Study study, SurvivalOutcome outcome, RowExpression by)
     {
+        var strata = StrataOf(study);
+
         // The last group follows from the others.
         int width = by.Levels.Length - 1;
         var undefined = TestResult.ChiSquared(Name, double.NaN, width);
-        if (!await study.InformingSites.AllowLogRankAsync(outcome, by))
+        if (!await study.InformingSites.AllowLogRankAsync(outcome, by, strata))
         {
             return undefined;
         }
 
         var sums = new LikelihoodSums(
             width,
-            await study.Sums.SumAsync(LikelihoodSums.LengthOf(width), rows => SumsOf(rows, outcome, by).Values)
+            await study.Sums.SumAsync(LikelihoodSums.LengthOf(width), rows => SumsOf(rows, outcome, by, strata).Values)
         );
         var difference = CreateVector.Dense(sums.Score.ToArray());
         var covariance = CreateMatrix.DenseOfRowArrays(sums.Information);
@@ -40,40 +45,40 @@ internal static class LogRankTest
         return TestResult.ChiSquared(Name, difference * covariance.Solve(difference), width);
     }
 
-    private static LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, RowExpression by)
+    private static SiteStrata StrataOf(Study study) => ((SurvivalAnalysis)study.Analysis).TestStrata;
+
+    private static LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, RowExpression by, SiteStrata strata)
     {
-        var (times, events) = outcome.ValuesOf(rows);
-        double[] groups = rows[by];
         int width = by.Levels.Length - 1;
         var sums = new LikelihoodSums(width);
-        var atRisk = new double[width];
-        var diagonal = new double[width];
-        foreach (var (first, end) in SurvivalOutcome.Ties(times))
+        foreach (var (stratum, sets) in outcome.RiskSetsOf(rows, strata))
         {
-            double tied = 0,
-                n = end;
-            for (int row = first; row < end; row++)
+            double[] groups = stratum is null ? rows[by] : ColumnMath.Gather(rows[by], stratum);
+            double[][] members = [.. by.Levels.Select((_, level) => Array.ConvertAll(groups, group => group == level ? 1.0 : 0))];
+            double[][] atRisk = Array.ConvertAll(members, sets.TotalsOf);
+            for (int set = 0; set < sets.Count; set++)
             {
-                tied += events[row];
-                if (groups[row] < width)
-                {
-                    atRisk[(int)groups[row]]++;
-                    sums.Score[(int)groups[row]] += events[row];
-                }
+                var (first, end) = sets.Joining(set);
+                double[] events = Array.ConvertAll(members, own => ColumnMath.Dot(sets.Events.AsSpan(first..end), own.AsSpan(first..end)));
+                AddTime(sums, events, Array.ConvertAll(atRisk, own => own[set]));
             }
-
-            // The events' groups are multivariate hypergeometric.
-            double variance = n > 1 ? tied * (n - tied) / (n - 1) : 0;
-            LikelihoodSums.AddTo(sums.Score, -tied / n, atRisk);
-            LikelihoodSums.AddTo(diagonal, variance / n, atRisk);
-            sums.AddOuter(-variance / (n * n), atRisk);
-        }
-
-        for (int group = 0; group < width; group++)
-        {
-            sums.AddOuter(diagonal[group], [.. diagonal.Select((_, other) => other == group ? 1.0 : 0)]);
         }
 
         return sums;
+    }
+
+    /// <summary>The groups of one time's events are multivariate hypergeometric.</summary>
+    private static void AddTime(LikelihoodSums sums, double[] events, double[] atRisk)
+    {
+        double tied = events.Sum();
+        double n = atRisk.Sum();
+        double variance = n > 1 ? tied * (n - tied) / (n - 1) : 0;
+        int width = atRisk.Length - 1;
+        sums.AddOuter(-variance / (n * n), atRisk.AsSpan(0, width));
+        for (int group = 0; group < width; group++)
+        {
+            sums.Score[group] += events[group] - (tied * atRisk[group] / n);
+            sums.AddToDiagonal(group, variance * atRisk[group] / n);
+        }
     }
 }

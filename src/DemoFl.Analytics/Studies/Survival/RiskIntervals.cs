@@ -9,7 +9,7 @@ namespace DemoFl.Analytics.Studies;
 /// interval of level k starts in a block of 2^(k-1) sets and ends in the next block, so it is one block's tail and another's head.
 /// Immutable.
 /// </summary>
-internal sealed class RiskIntervals
+internal sealed class RiskIntervals : IRiskMembership
 {
     private readonly int _rows;
     private readonly int _sets;

@@ -21,8 +21,12 @@ internal sealed class RiskSets
         _times = times;
         Events = events;
         _ends = EndsOf(times, events);
-        Intervals = starts is null ? null : new RiskIntervals(FirstSets(), LastSets(starts), Count);
+        Membership = starts is null ? null : new RiskIntervals(FirstSets(), LastSets(starts), Count);
     }
+
+    /// <summary>The <see cref="SubdistributionSets"/>.</summary>
+    public RiskSets(double[] times, double[] events, double[] competing, double[] anyEvent)
+        : this(times, events, starts: null) => Membership = new SubdistributionSets(this, times, competing, anyEvent);
 
     /// <summary>1 for a row with an event, 0 for a censored one.</summary>
     public double[] Events { get; }
@@ -30,8 +34,11 @@ internal sealed class RiskSets
     /// <summary>The number of event times.</summary>
     public int Count => _ends.Length;
 
-    /// <summary>The sets that each row is in; null if all rows are at risk from the start.</summary>
-    public RiskIntervals? Intervals { get; }
+    /// <summary>The sets that each row is in; null if all rows are at risk from the start to their time.</summary>
+    public IRiskMembership? Membership { get; }
+
+    /// <summary>The longest time of any row.</summary>
+    public double LastTime => _times.FirstOrDefault();
 
     public double TimeOf(int set) => _times[_ends[set] - 1];
 
@@ -39,16 +46,36 @@ internal sealed class RiskSets
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public (int First, int End) Joining(int set) => (set == 0 ? 0 : _ends[set - 1], _ends[set]);
 
+    public double EventsAt(int set) => ColumnMath.Sum(Events.AsSpan(Joining(set).First..Joining(set).End));
+
+    /// <summary>For each set, the sum of its rows' values.</summary>
+    public double[] TotalsOf(double[] ofRows)
+    {
+        if (Membership is not null)
+        {
+            return Membership.TotalsOfSets(ofRows);
+        }
+
+        double[] totals = new double[Count];
+        for (int set = 0; set < Count; set++)
+        {
+            var (first, end) = Joining(set);
+            totals[set] = (set == 0 ? 0 : totals[set - 1]) + ColumnMath.Sum(ofRows.AsSpan(first..end));
+        }
+
+        return totals;
+    }
+
     /// <summary>For each row, the sum of a value over the risk sets that it is in, less another value of its own event's time.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public double[] SumsAtRisk(double[] steps, double[] corrections)
     {
         double[] events = Events;
-        double[] sums = Intervals?.TotalsOfRows(steps) ?? new double[events.Length];
+        double[] sums = Membership?.TotalsOfRows(steps) ?? new double[events.Length];
         double cumulative = 0;
         for (int set = Count - 1; set >= 0; set--)
         {
-            cumulative += Intervals is null ? steps[set] : 0;
+            cumulative += Membership is null ? steps[set] : 0;
             double correction = corrections[set];
             var (first, end) = Joining(set);
             for (int row = first; row < end; row++)

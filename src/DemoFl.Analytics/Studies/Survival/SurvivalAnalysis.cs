@@ -9,8 +9,6 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public const int MaxTimes = 100;
 
-    private const int MaxCompeting = 5;
-
     private readonly SurvivalOutcome _outcome;
     private readonly RowExpression[] _by;
     private readonly RowExpression[] _competing;
@@ -18,16 +16,20 @@ internal sealed class SurvivalAnalysis : Analysis
     private readonly double? _step;
     private readonly double[] _times;
 
+    /// <summary>The horizon of the restricted mean, or null.</summary>
+    private readonly double? _rmean;
+
     public SurvivalAnalysis(StudyQuestion question)
         : base(question)
     {
         var formula = new ModelFormula(Scope, question.Formula);
         _outcome = SurvivalOutcome.Of(Scope, formula.Response);
-        if (formula is not { Variables.Length: <= 1, Offsets: [], Groups.IsEmpty: true } || _outcome.Start is not null)
+        TestStrata = formula.Groups.Strata ?? SiteStrata.Sites;
+        if (formula is not { Variables.Length: <= 1, Offsets: [], TimeVarying.Count: 0, Groups: { Random: null, Cluster: null } })
         {
             throw new ExpressionException(
                 question.Formula!,
-                "curves take Surv(time, event) and one grouping variable, or 1 for none; the task cox takes more"
+                "curves take one grouping variable, or 1 for none, and strata() for their test; the task cox takes more"
             );
         }
 
@@ -41,22 +43,28 @@ internal sealed class SurvivalAnalysis : Analysis
             }
         }
 
-        var times = question.Times is { } list ? ExpressionParser.ParseList(list).SelectMany(item => item.Items) : [];
-        _times = [.. times.Select(Scope.Constant).Distinct().Order()];
-        if (_times is [< 0, ..] or { Length: > MaxTimes })
+        _times = TimesOf(question.Times);
+        _rmean = TimesOf(question.Rmean) switch
         {
-            throw new ExpressionException(question.Times!, $"list at most {MaxTimes} times, none of them negative");
-        }
-
+            [] => null,
+            [> 0 and var horizon] => horizon,
+            _ => throw new ExpressionException(question.Rmean!, "rmean is one time after 0"),
+        };
         _reference = _by.Select(formula.ReferenceOf).SingleOrDefault();
-        _competing = question.Competing is { } causes ? Array.ConvertAll(ListOf(causes), BinaryOutcome.Require) : [];
+        _competing = CompetingRisks.EventsOf(this);
         if (Objection() is { } objection)
         {
             throw new ExpressionException(question.Formula!, objection);
         }
     }
 
-    public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. _competing, .. _by];
+    /// <summary>The strata of the log-rank test. The curves pool them.</summary>
+    public SiteStrata TestStrata { get; }
+
+    public override IEnumerable<RowExpression> Variables => [.. _outcome.Variables, .. _competing, .. _by, .. TestStrata.Keys];
+
+    /// <summary>Exact curves with delayed entry would also show each row's entry.</summary>
+    public override bool PoolsSteps => !Question.IsStrict && (Question.ExactCurves == false || _outcome.Start is not null);
 
     public override SurvivalOutcome Survival => _outcome;
 
@@ -69,7 +77,7 @@ internal sealed class SurvivalAnalysis : Analysis
 
     /// <summary>Separate sets, since no pooled test covers the groups and the events together.</summary>
     public override IEnumerable<Products> Weights =>
-        Causes.Chunk(1).Prepend(_by).Concat(Overlaps).Select(term => new Products([term], [.. Variables]));
+        Causes.Concat(TestStrata.Factors).Chunk(1).Prepend(_by).Concat(Overlaps).Select(term => new Products([term], [.. Variables]));
 
     private IEnumerable<RowExpression> Causes => _competing.Prepend(_outcome.Event);
 
@@ -82,7 +90,7 @@ internal sealed class SurvivalAnalysis : Analysis
         get
         {
             int groups = Tabulation.Of(_by).Labels.Length;
-            long ofPooled = Question.PoolsSteps ? PooledCurves.MaxValuesOf(Question, groups, Causes.Count()) : 0;
+            long ofPooled = PoolsSteps ? PooledCurves.MaxValuesOf(Question, groups, Causes.Count()) : 0;
             return Math.Max(ofPooled, (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * groups);
         }
     }
@@ -104,7 +112,13 @@ internal sealed class SurvivalAnalysis : Analysis
             causes[i] = new CountedCause(outcome, await outcome.CountEventsAsync(study, Tabulation.Of(groups)));
         }
 
-        var grid = await TimeGrid.OfAsync(study, any.Time, _step, _times);
+        double[] chosen = _rmean is null ? _times : [.. _times.Union([_rmean.Value]).Order()];
+        var grid = await TimeGrid.OfAsync(study, any.Time, _step, chosen);
+        if (_rmean is not null)
+        {
+            CurveHazardRatio.RequireAllTimes(study, grid, any.Time, key: "rmean");
+        }
+
         CurveHazardRatio? ratios = null;
         if (Question.HazardRatio)
         {
@@ -113,7 +127,7 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var counts = new ExitCounts(study, any, by, grid);
-        var pooled = Question.PoolsSteps ? await new PooledCurves(study, outcomes, by, grid).RunAsync(_times, ratios) : null;
+        var pooled = PoolsSteps ? await new PooledCurves(study, outcomes, by, grid).RunAsync(chosen, ratios, _rmean) : null;
         var curves = pooled?.Longest ?? await UnpooledCurvesAsync();
         bool isTruncated = pooled?.IsTruncated ?? (!study.IsStrict && curves.Any(curve => OutlastsGrid(curve.Points[^1])));
         WarnOfShortCurves(study, curves, isTruncated ? grid : null, by, causes);
@@ -135,12 +149,23 @@ internal sealed class SurvivalAnalysis : Analysis
             return new StudyFindings(study, new IncidenceLayout(study, causes, by, curves, grid).ToResult(_times, test));
         }
 
-        await confounding.WarnAsync((any.Event, curves));
+        if (_outcome.Start is null)
+        {
+            // Its residuals take every row as at risk from 0.
+            await confounding.WarnAsync((any.Event, curves));
+        }
+
         var layout = new SurvivalLayout(study, any, by, curves, grid);
         var result = WithCompetingNote(layout.ToResult(causes[0].Events, _times, test));
         if (ratios is not null)
         {
             result = await ratios.AddAsync(result, curves, pooled?.Ratios, layout.Plot, test);
+        }
+
+        if (_rmean is { } horizon)
+        {
+            var means = pooled?.Means ?? Array.ConvertAll(curves, curve => RestrictedMean.Of(curve, horizon, Propensity is not null));
+            result = RestrictedMean.AddTo(result, study, by, horizon, means);
         }
 
         return new StudyFindings(study, result);
@@ -175,7 +200,7 @@ internal sealed class SurvivalAnalysis : Analysis
 
     private static string WhyEmpty(Study study, CountedCause[] causes, int[] groups)
     {
-        if (study.State.Question.PoolsSteps)
+        if (study.Analysis.PoolsSteps)
         {
             string ofStep = study.State.Question.Step is null ? "" : " Leave step out to use the times of earlier curves.";
             return $"A step needs {study.MinRows} events of its group, and none or as many after it.{ofStep} "
@@ -207,7 +232,14 @@ internal sealed class SurvivalAnalysis : Analysis
     private string? Objection() =>
         Question switch
         {
-            _ when _competing.Length > MaxCompeting => $"competing takes at most {MaxCompeting} events; join some in one condition",
+            { IsStrict: true } when _rmean is not null || _outcome.Start is not null || TestStrata.Keys.Any() =>
+                "rmean, delayed entry and strata need a project, a plan, or level audited",
+            _ when TestStrata.Keys.Any() && (_by is [] || Propensity is not null) =>
+                "strata() is for the log-rank test of a grouping variable without weights, as in ~ arm + strata(sex)",
+            { Rmean: not null, Competing: not null } => "rmean and competing are both set; the mean is of curves of survival",
+            { ExactCurves: true } when _outcome.Start is not null => "curves with delayed entry are always pooled; leave exact-curves out",
+            { HazardRatio: true } or { Competing: not null } or { Propensity: not null } when _outcome.Start is not null =>
+                "curves with delayed entry take no hazard-ratio, competing or propensity; the task cox takes delayed entry and weights",
             { IsStrict: true, ExactCurves: true } => "level strict has no exact curves; ask in a project or a plan, or at level audited",
             { HazardRatio: false } => null,
             { IsStrict: true } => "hazard-ratio needs exact curves; ask in a plan that the owners approve, or at level audited",

@@ -137,12 +137,12 @@ internal sealed class SurvivalCurve
         IsExact = !isNoisy && Points.TrueForAll(point => point.Exits.Before == 0);
     }
 
-    /// <summary>A curve of cumulative incidence, at the times of a curve of all causes.</summary>
-    public SurvivalCurve(SurvivalCurve allCauses, List<SurvivalPoint> incidence)
+    /// <summary>Other estimates at the times of a curve of all causes, such as a cumulative incidence, which starts at 0.</summary>
+    public SurvivalCurve(SurvivalCurve allCauses, List<SurvivalPoint> estimates, double start = 0)
     {
         _isCoarse = allCauses._isCoarse;
-        _start = 0;
-        Points = incidence;
+        _start = start;
+        Points = estimates;
         Weights = allCauses.Weights;
         FirstInterval = allCauses.FirstInterval;
         IsExact = allCauses.IsExact;

@@ -17,7 +17,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     /// <summary>Whether the estimates at the times shown are those of the pooled rows.</summary>
     public bool HasExactValues => IsPooled ? grid.HoldsAllTimes : IsExact;
 
-    public bool IsPooled => study.State.Question.PoolsSteps;
+    public bool IsPooled => study.Analysis.PoolsSteps;
 
     private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
 
@@ -40,8 +40,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             Methods =
             [
                 $"Survival was estimated by the Kaplan-Meier method{(HasExactValues ? "" : " on grouped times")}, "
-                    + "with log-log confidence intervals"
-                    + (test is null or { Statistic: double.NaN } ? "" : ", and compared by a log-rank test stratified by site"),
+                    + $"with {(outcome.Start is null ? "" : "delayed entry and ")}log-log confidence intervals"
+                    + (test is null or { Statistic: double.NaN } ? "" : $", and compared by a log-rank test {LogRankTest.StratificationOf(study)}"),
                 .. PoolingMethod,
             ],
             Shown = [printedGroups, printedTimes],
@@ -55,7 +55,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
                 ["exact"] = IsExact,
                 ["pooled"] = IsPooled,
             },
-            Figure = Plot.OfSurvival(FindingOf(test)),
+            Figure = Plot.OfSurvival(FindingOf(study, test)),
         };
     }
 
@@ -68,18 +68,21 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
         string values = HasExactValues
             ? "The estimates at the times shown are exact."
             : $"The estimates rest on a grid with steps of {Text(grid.Step)}, and a row censored between two of its times counts half.";
+        string ofEntry = outcome.Start is null
+            ? PooledCurves.HowToAskForExact
+            : "Rows are at risk only after their entry, and a number at risk is also hidden if it would count few entries.";
         return
         [
             $"The curves are pooled: each step has at least {study.MinRows} events, and keeps as many from the steps of earlier curves, "
-                + $"so a time that you have set can lie inside one. {values} {PooledCurves.HowToAskForExact}",
+                + $"so a time that you have set can lie inside one. {values} {ofEntry}",
             $"At risk are the rows that remain after the time shown. Such a number is hidden if it would count fewer than {study.MinRows} "
                 + "censored rows, which a later step then includes.",
         ];
     }
 
     /// <summary>The test as a figure states it; none if it is undefined.</summary>
-    public static string[] FindingOf(TestResult? test) =>
-        test is null or { P: double.NaN } ? [] : [$"Log-rank {test.Probability}, stratified by site"];
+    public static string[] FindingOf(Study study, TestResult? test) =>
+        test is null or { P: double.NaN } ? [] : [$"Log-rank {test.Probability}, {LogRankTest.StratificationOf(study)}"];
 
     /// <summary>The times to report: the chosen ones, or else round ones, or at level strict all.</summary>
     public IEnumerable<double> TimesOf(SurvivalCurve curve, double[] chosen)
@@ -193,7 +196,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
     {
         if (test is not null)
         {
-            yield return $"{test with { Name = "Log-rank test, stratified by site" }}";
+            string name = $"Log-rank test, {LogRankTest.StratificationOf(study)}";
+            yield return $"{test with { Name = name }}";
         }
 
         yield return study.Analysis.Propensity is null

@@ -13,6 +13,9 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <summary>With delayed entry, a variable that is missing in the rows of <see cref="EmptyFollowUp"/>; otherwise null.</summary>
     public RowExpression? FollowUp { get; init; }
 
+    /// <summary>For a subdistribution hazard, the competing events and the events of any cause; otherwise null.</summary>
+    public (RowExpression Competing, RowExpression Any)? Others { get; init; }
+
     public IEnumerable<RowExpression> Variables => new[] { Time, Event, Start }.OfType<RowExpression>();
 
     /// <exception cref="ExpressionException">The response has another form.</exception>
@@ -117,7 +120,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             throw new StudyRefusal($"too few rows differ from the rest in '{Time.Name}' ({study.SmallCells.Minimum}); check the column");
         }
 
-        bool hidesFew = study.IsStrict || study.State.Question.PoolsSteps;
+        bool hidesFew = study.IsStrict || study.Analysis.PoolsSteps;
         bool[] shown = Array.ConvertAll(enough[0], isEnough => isEnough || !hidesFew);
         long[] events = (await study.Cells.CountAsync(EventsOf(cells).Only(shown)))[0];
         return [.. events.Zip(shown, (count, isShown) => isShown ? count : (long?)null)];
@@ -158,17 +161,24 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
 
     private static double[] PartOf(double[] values, int[]? stratum) => stratum is null ? values : ColumnMath.Gather(values, stratum);
 
-    private (int[]? Rows, RiskSets Sets)[] RiskSetsOf(StudyRows rows, SiteStrata strata)
+    /// <summary>The risk sets of each of a site's strata, with its rows; null for all of them.</summary>
+    public (int[]? Rows, RiskSets Sets)[] RiskSetsOf(StudyRows rows, SiteStrata strata)
     {
         var (times, events) = ValuesOf(rows);
         double[]? starts = StartsOf(rows);
         var groups = strata.Keys.Any() ? strata.Of(rows) : null;
-        return rows.Prepared("risk sets", [times, events, starts, groups], () =>
+        double[]? competing = Others is null ? null : BinaryOutcome.ValuesOf(rows, Others.Value.Competing);
+        return rows.Prepared("risk sets", [times, events, starts, groups, competing], () =>
             groups is null ? [SetsOf(null)] : Array.ConvertAll(groups.Rows, SetsOf)
         );
 
-        (int[]?, RiskSets) SetsOf(int[]? stratum) =>
-            (stratum, new RiskSets(PartOf(times, stratum), PartOf(events, stratum), starts is null ? null : PartOf(starts, stratum)));
+        (int[]?, RiskSets) SetsOf(int[]? stratum)
+        {
+            double[] Part(double[] values) => PartOf(values, stratum);
+            return competing is null
+                ? (stratum, new RiskSets(Part(times), Part(events), starts is null ? null : Part(starts)))
+                : (stratum, new RiskSets(Part(times), Part(events), Part(competing), Part(rows[Others!.Value.Any])));
+        }
     }
 
     /// <summary>

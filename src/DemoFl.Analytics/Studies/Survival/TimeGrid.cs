@@ -100,7 +100,7 @@ internal sealed record TimeGrid(double Step, double[] Edges)
         var offGrid = chosen.Where(t => Rounding.Search(edges, t, Error) < 0);
         var further = offGrid.Where(t => t < edges[^1] || study.IsStrict);
         var grid = new TimeGrid(step.Value, [.. edges.Concat(further).Order()]) { HoldsAllTimes = isExact };
-        return study.State.Question.PoolsSteps ? grid.WithRoundTimes(HorizonOf(moments), hasGivenStep) : grid;
+        return study.Analysis.PoolsSteps ? grid.WithRoundTimes(HorizonOf(moments), hasGivenStep) : grid;
     }
 
     /// <summary>

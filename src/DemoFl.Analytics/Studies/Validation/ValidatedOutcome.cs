@@ -51,9 +51,27 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     /// <exception cref="ExpressionException">It is not of that family.</exception>
     public static ValidatedOutcome Of(RowExpression outcome, string? family)
     {
+        if (GlmVariant.Find(family) is { IsPlain: false } variant)
+        {
+            throw new ExpressionException(variant.Name, $"a validation takes the family {GlmVariant.Of(variant.Family).Name} in its place");
+        }
+
         var (chosen, value) = GlmAnalysis.ChooseFamily(outcome, family);
         return new ValidatedOutcome($"{chosen}".ToLowerInvariant(), value);
     }
+
+    /// <summary>The family whose predictions a fitted formula makes.</summary>
+    /// <exception cref="ExpressionException">They are of none.</exception>
+    public static string FamilyOf(FormulaModel model) =>
+        GlmVariant.Find(model.Family) switch
+        {
+            null => model.Family,
+            var variant when variant != GlmVariant.LogBinomial => GlmVariant.Of(variant.Family).Name,
+            _ => throw new ExpressionException(
+                model.Formula,
+                "a log-binomial model can predict risks above 1; write its prediction as a score, within pmin(..., 1)"
+            ),
+        };
 
     /// <summary>The outcome with another coding of its value or event.</summary>
     public ValidatedOutcome With(RowExpression value) =>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands.Stats;
 
@@ -38,13 +37,15 @@ internal static class StudyCommands
             "a category's coefficient",
             Text("--formula", "The model as in R, e.g. 'died ~ arm * sex + log(marker)'. Default: the schema's target on --columns."),
             Text("--columns", "Predictor columns, e.g. age,sex. Default: all inputs of the schema."),
-            new Option<RegressionFamily?>("--family")
-            {
-                Description =
-                    "GLM family: gaussian (numbers), binomial (two categories) or poisson (counts). Default: by the outcome's type.",
-            },
+            Text(
+                "--family",
+                "GLM family: gaussian (numbers); binomial or log-binomial (two categories); poisson, quasipoisson or negative-binomial "
+                    + "(counts). Default: by the outcome's type."
+            ),
             Weights(),
             Robust(),
+            Imputations(),
+            Impute(),
             BySite()
         );
 
@@ -60,9 +61,10 @@ internal static class StudyCommands
             """,
             "a point of a curve",
             [
-                Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
+                Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve. A term strata(X) stratifies the test.", isRequired: true),
                 Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
                 Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones."),
+                Text("--rmean", "Add the restricted mean survival time up to this time, and its differences between the groups."),
                 new Option<bool>("--hazard-ratio")
                 {
                     Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
@@ -89,6 +91,12 @@ internal static class StudyCommands
             Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true),
             Weights(),
             Robust(),
+            Imputations(),
+            Impute(),
+            Text("--at", "Add standardised risks and their differences at these covariates, e.g. arm or 'arm; age = c(50, 70)'."),
+            Text("--times", "The times of those risks, e.g. 365,1825. Default: a few round ones."),
+            Text("--periods", "The times that divide the periods in which a term such as tt(arm) has effects of its own."),
+            Text("--competing", "Events that preclude EVENT, as columns or conditions. The model is then that of Fine and Gray."),
             Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log."),
             BySite()
         );
@@ -123,6 +131,11 @@ internal static class StudyCommands
         );
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of case weights; 0 omits a row.");
+
+    private static Option<string?> Imputations() =>
+        Text("--imputations", "Impute missing covariates this many times, e.g. 20, and pool the fits. Default: leave such rows out.");
+
+    private static Option<string?> Impute() => Text("--impute", "Further columns of the imputation models, e.g. 'weight,log(marker)'.");
 
     private static Option<bool> BySite() => new("--by-site") { Description = "Add each site's own figures, if every owner consents." };
 

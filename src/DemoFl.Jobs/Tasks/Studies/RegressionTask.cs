@@ -25,6 +25,8 @@ internal sealed class RegressionTask : StudyTask
         StudyKeys.Propensity,
         StudyKeys.MaxWeight,
         StudyKeys.Estimand,
+        StudyKeys.Imputations,
+        StudyKeys.Impute,
     ];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, SiteKeys.BySite.Key];
@@ -55,10 +57,12 @@ internal sealed class RegressionTask : StudyTask
             StudyKeys.Weights,
             StudyKeys.Propensity,
             StudyKeys.MaxWeight,
+            StudyKeys.Impute,
         ];
         JobSetting<bool>[] flags = [StudyKeys.Robust, StudyKeys.IndependentRows, SiteKeys.BySite];
         bool hasFlag = flags.Any(values.Get) || values.Get(StudyKeys.Estimand) != Propensity.Ate;
-        if (hasFlag || values.IsInProject() || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
+        bool isExtended = values.Get(StudyKeys.Imputations) > 0 || GlmVariant.Find(values.TextOf(StudyKeys.Family)) is { IsPlain: false };
+        if (hasFlag || isExtended || values.IsInProject() || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
         {
             return base.Create(values);
         }

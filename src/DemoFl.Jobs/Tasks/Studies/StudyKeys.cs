@@ -12,10 +12,7 @@ internal static class StudyKeys
     public static readonly JobSetting<string> Family = QueryKey.Choice(
         "family",
         "GLM family; auto: gaussian or binomial, by the target's type",
-        "auto",
-        "gaussian",
-        "binomial",
-        "poisson"
+        ["auto", .. Analytics.Studies.GlmVariant.All.Select(variant => variant.Name)]
     );
     public static readonly JobSetting<string> Formula = QueryKey.Expression(
         "formula",
@@ -61,7 +58,7 @@ internal static class StudyKeys
     public static readonly JobSetting<string> Times = QueryKey.Text(
         "times",
         "TIME[,TIME...]",
-        "the times at which to report survival, such as 365,5*365; none for round ones",
+        "the times at which to report survival or a Cox model's risks, such as 365,5*365; none for round ones",
         ','
     );
     public static readonly JobSetting<bool> HazardRatio = QueryKey.Flag(
@@ -72,7 +69,7 @@ internal static class StudyKeys
     public static readonly JobSetting<string> Competing = QueryKey.Expression(
         "competing",
         "EVENT[,EVENT...]",
-        "events that preclude the formula's, as columns or conditions; the curves are then of cumulative incidence",
+        "events that preclude the formula's, as columns or conditions; curves are then of cumulative incidence, and a model is Fine-Gray's",
         ','
     );
 
@@ -82,6 +79,37 @@ internal static class StudyKeys
         "auto",
         "false",
         "true"
+    );
+
+    public static readonly JobSetting<string> Rmean = QueryKey.Text("rmean", "TIME", "the horizon of the restricted mean survival time");
+
+    public static readonly JobSetting<string> At = QueryKey.Expression(
+        "at",
+        "COLUMN[ = VALUES][; ...]",
+        "the covariates at which to estimate standardised risks, such as arm; age = c(50, 70); the first column's values are compared",
+        ';'
+    );
+
+    public static readonly JobSetting<string> Periods = QueryKey.Text(
+        "periods",
+        "TIME[,TIME...]",
+        "the times that divide the periods in which a term such as tt(arm) has effects of its own",
+        ','
+    );
+
+    public static readonly JobSetting<int> Imputations = QueryKey.Integer(
+        "imputations",
+        preset: 0,
+        low: 0,
+        Analytics.Studies.Imputation.MaxCount,
+        "the number of imputations of missing covariates, such as 20; 0 leaves incomplete rows out"
+    );
+
+    public static readonly JobSetting<string> Impute = QueryKey.Expression(
+        "impute",
+        "COLUMN[,COLUMN...]",
+        "further columns of the imputation models; log(x) imputes x on that scale",
+        ','
     );
 
     public static readonly JobSetting<string> PhTest = QueryKey.Choice(

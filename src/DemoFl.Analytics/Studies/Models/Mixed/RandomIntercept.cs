@@ -98,10 +98,10 @@ internal static class RandomIntercept
             {
                 Covariance = fit.Basis!.Original(estimate.Covariance),
                 Criterion = _ => estimate.Deviance + constant,
-                Methods = [$"{GlmAnalysis.TitleOf(family)} with a random intercept for each {group.Name} was fitted by {method}"],
+                Methods = [$"{GlmVariant.Of(family).Title} with a random intercept for each {group.Name} was fitted by {method}"],
             }
         ).ToFindings(
-            $"{GlmAnalysis.TitleOf(family)} with a random intercept",
+            $"{GlmVariant.Of(family).Title} with a random intercept",
             details,
             spread,
             $"Fitted by {method}; AIC {aic:0.0}. Intervals and tests assume many groups."

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -28,23 +29,51 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
 
     /// <param name="chosen">The times to prefer as edges.</param>
     /// <param name="ratios">The hazard ratios to fit on the whole grid, or null.</param>
-    public async Task<PooledEstimates> RunAsync(double[] chosen, CurveHazardRatio? ratios)
+    /// <param name="horizon">The time up to which to restrict the mean, or null.</param>
+    public async Task<PooledEstimates> RunAsync(double[] chosen, CurveHazardRatio? ratios, double? horizon)
     {
         var (steps, logged) = await ChooseAsync(chosen);
         double[] times = Array.ConvertAll(steps.Edges, edge => grid.Edges[edge]);
-        study.CurveEdges.Declare(times, wasConsidered: edge => logged.Contains(StepChoice.PlaceOf(grid, edge)));
+        Declare(times, logged);
 
         var cells = new ExitCells(causes, by, grid with { Edges = grid.Edges[..steps.Length] });
         var weight = study.Weighting?.Weight;
-        var round = new ReducedRound(cells.Count, cells.CountRows, Reduce)
+        var entries = causes[0].Start is null ? null : new EntryCells(causes[0], by, cells.Grid);
+        var round = new ReducedRound(cells.Count + (entries?.Count ?? 0), Count, Reduce)
         {
             Weights = weight is null ? null : new StudyRound.Reals(2 * cells.Count, rows => cells.Weigh(rows, weight)),
         };
         return PooledEstimates.Read(await ListsOfAsync(round), steps, times);
 
-        double[][] Reduce(double[] counts, double[] weights) =>
-            new WholeCurves(cells, counts, weights, study.MinRows).AtSteps(steps, ratios);
+        IEnumerable<long> Count(StudyRows rows) => cells.CountRows(rows).Concat(entries?.CountRows(rows) ?? []);
+
+        double[][] Reduce(double[] counts, double[] weights)
+        {
+            var whole = new WholeCurves(cells, counts[..cells.Count], weights, study.MinRows) { Entries = entries?.In(counts[cells.Count..]) };
+            return whole.AtSteps(steps, ratios, horizon);
+        }
     }
+
+    /// <summary>Chooses steps for curves that another method estimates, and leaves them in <see cref="Study.CurveEdges"/>.</summary>
+    /// <param name="chosen">The times to prefer as edges.</param>
+    /// <param name="mostOthers">The most further edges.</param>
+    /// <exception cref="StudyRefusal">There is no step.</exception>
+    public async Task DeclareStepsAsync(double[] chosen, int mostOthers)
+    {
+        var (steps, logged) = await ChooseAsync(chosen);
+        if (steps.Edges is [])
+        {
+            throw new StudyRefusal($"there are too few events for a step of a curve, which needs {study.MinRows} on either side; leave at out");
+        }
+
+        int stride = 1 + (steps.Edges.Length / mostOthers);
+        Declare(steps.Edges.Select(edge => grid.Edges[edge]).Where(IsKept), logged);
+
+        bool IsKept(double time, int step) => (step + 1) % stride == 0 || Rounding.Search(chosen, time, TimeGrid.Error) >= 0;
+    }
+
+    private void Declare(IEnumerable<double> times, int[] logged) =>
+        study.CurveEdges.Declare(times, wasConsidered: edge => logged.Contains(StepChoice.PlaceOf(grid, edge)));
 
     private static double[] Stored(int[] list) => Array.ConvertAll(list, value => (double)value);
 

@@ -9,6 +9,9 @@ internal sealed record PooledEstimates(PooledGroup[] Groups, double[] Ratios, bo
     /// <summary>Stands for a number that is hidden or undefined, since JSON has no NaN.</summary>
     public const double None = -1;
 
+    /// <summary>Each group's mean, or null if its horizon is no step; empty if the question asks for none.</summary>
+    public RestrictedMean?[] Means { get; private init; } = [];
+
     /// <summary>Each group's survival. With competing risks it is its longest curve, for the times and the numbers at risk.</summary>
     public SurvivalCurve[] Longest => Array.ConvertAll(Groups, group => group.Curves.MaxBy(curve => curve.Points.Count)!);
 
@@ -18,7 +21,9 @@ internal sealed record PooledEstimates(PooledGroup[] Groups, double[] Ratios, bo
     public static PooledEstimates Read(Queue<double[]> lists, PooledSteps steps, double[] times)
     {
         var groups = Array.ConvertAll(steps.Shown, ofCauses => new PooledGroup(lists, ofCauses.Length, times));
-        return new PooledEstimates(groups, lists.Dequeue(), steps.IsTruncated);
+        double[] ratios = lists.Dequeue();
+        var means = lists.Select(stored => stored is [var value, var error] ? new RestrictedMean(value, error) : null);
+        return new PooledEstimates(groups, ratios, steps.IsTruncated) { Means = [.. means] };
     }
 
     /// <summary>A cause with its curves of cumulative incidence.</summary>
@@ -56,6 +61,11 @@ internal sealed class PooledGroup
             _points.Add(new SurvivalPoint(times[step], atRisk, exits, 1, 0) { IsCounted = left >= 0 });
         }
 
+        if (totals.Length > 2)
+        {
+            _points = WithoutLaterEntries(_points, new Queue<double>(totals[2..]));
+        }
+
         double weight = totals[1];
         if (_steps is [var only])
         {
@@ -83,6 +93,13 @@ internal sealed class PooledGroup
     {
         var atSteps = _steps[cause].Select(step => new CauseEvents(step.Events, 0, 0));
         return [default, .. atSteps];
+    }
+
+    /// <summary>The first point keeps the number of all rows, which is no number at risk.</summary>
+    private static List<SurvivalPoint> WithoutLaterEntries(List<SurvivalPoint> points, Queue<double> later)
+    {
+        var steps = points.Skip(1).Select(point => point.IsCounted ? point with { AtRisk = point.AtRisk - (long)later.Dequeue() } : point);
+        return [points[0] with { IsCounted = false }, .. steps];
     }
 
     private static double? Known(double value) => value == PooledEstimates.None ? null : value;

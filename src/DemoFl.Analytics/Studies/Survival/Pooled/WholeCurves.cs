@@ -1,3 +1,5 @@
+using DemoFl.Tables;
+
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>The curves on the whole grid, which exist only while the coordinator reduces a sum to the steps of pooled curves.</summary>
@@ -10,27 +12,59 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
     private readonly double[] _sums = weights is [] ? counts : weights[..cells.Count];
     private readonly double[] _squares = weights is [] ? counts : weights[cells.Count..];
 
+    /// <summary>By group; null without delayed entry.</summary>
+    public GroupEntries[]? Entries { get; init; }
+
     private IEnumerable<int> Intervals => Enumerable.Range(0, cells.Intervals);
 
     /// <summary>The lists that <see cref="PooledEstimates.Read"/> takes.</summary>
-    public double[][] AtSteps(PooledSteps steps, CurveHazardRatio? ratios)
+    public double[][] AtSteps(PooledSteps steps, CurveHazardRatio? ratios, double? horizon)
     {
         SurvivalCurve[] curves = [.. Enumerable.Range(0, cells.Groups).Select(CurveOf)];
         List<double[]> lists = [];
-        foreach (var (group, curve) in curves.Index())
+        List<double[]> means = [];
+        foreach (var (group, fromStart) in curves.Index())
         {
+            var curve = Entries?[group].Correct(fromStart) ?? fromStart;
             var (from, to) = curve.Median;
-            lists.Add([curve.Points[0].AtRisk + curve.Points[0].Exits.Before, curve.TotalWeight]);
+            int[] counted = [.. CountedSteps(group, fromStart, steps)];
+            double[] later = Entries is null ? [] : [.. counted.Select(step => Entries[group].After(steps.Edges[step])), 0];
+            lists.Add([fromStart.Points[0].AtRisk + fromStart.Points[0].Exits.Before, curve.TotalWeight, .. later]);
             lists.Add(steps.WithMedian.Contains(group) ? [from ?? PooledEstimates.None, to ?? PooledEstimates.None] : []);
-            lists.Add([.. OtherExits(group, steps)]);
+            lists.Add([.. OtherExits(group, steps, counted)]);
             for (int kind = 1; kind <= cells.Causes; kind++)
             {
                 var estimates = cells.Causes == 1 ? curve : IncidenceOf(curve, group, kind);
                 lists.Add([.. StepsOf(estimates, group, kind, steps)]);
             }
+
+            // The means up to two close times would give the curve between them.
+            var shownTimes = steps.Edges.Take(steps.Shown[group][0]).Select(edge => cells.Grid.Edges[edge]);
+            bool isAtStep = horizon is { } end && Rounding.Search([.. shownTimes], end, TimeGrid.Error) >= 0;
+            var mean = isAtStep ? RestrictedMean.Of(curve, horizon!.Value, isWeighted: weights is not []) : null;
+            means.Add(mean is null ? [] : [mean.Value, mean.Error]);
         }
 
-        return [.. lists, ratios?.FitOrNone(curves) ?? []];
+        return [.. lists, ratios?.FitOrNone(curves) ?? [], .. horizon is null ? [] : means];
+    }
+
+    /// <summary>Under delayed entry, two numbers at risk also count the rows that have entered between them.</summary>
+    private IEnumerable<int> CountedSteps(int group, SurvivalCurve fromStart, PooledSteps steps)
+    {
+        double waiting = Entries?[group].All ?? 0;
+        foreach (int step in steps.Counted[group])
+        {
+            int edge = steps.Edges[step];
+            var point = fromStart.Points[edge];
+            double later = Entries?[group].After(edge) ?? 0;
+            double atRisk = point.AtRisk + point.Exits.Before - point.Exits.All - later;
+            double[] shown = [waiting - later, later, atRisk];
+            if (Entries is null || Array.TrueForAll(shown, rows => rows == 0 || rows >= minRows))
+            {
+                waiting = later;
+                yield return step;
+            }
+        }
     }
 
     private SurvivalCurve CurveOf(int group)
@@ -65,7 +99,7 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
     }
 
     /// <summary>For each step, the rows that have left without a shown event since the last number at risk.</summary>
-    private IEnumerable<double> OtherExits(int group, PooledSteps steps)
+    private IEnumerable<double> OtherExits(int group, PooledSteps steps, int[] counted)
     {
         int[] shown = steps.Shown[group];
         double others = 0;
@@ -76,7 +110,7 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
                 others += kind == ExitCells.Censored || step >= shown[kind - 1] ? RowsIn(steps, step, group, kind) : 0;
             }
 
-            bool isCounted = steps.Counted[group].Contains(step);
+            bool isCounted = counted.Contains(step);
             yield return isCounted ? others : PooledEstimates.None;
             others = isCounted ? 0 : others;
         }

@@ -33,7 +33,7 @@ internal sealed class FittedScore : ScoreSource
         var inputFields = _formula?.LinearPredictor.Fields ?? [.. _schema.Inputs];
         _inputs = [.. inputFields.Select(field => (field, _columns.InputOf(field)))];
         _predictor = _formula is null ? null : _columns.Adapt(_formula.LinearPredictor) with { Name = "the model's prediction" };
-        string family = _formula?.Model.Family ?? file.Trained!.Family;
+        string family = _formula is null ? file.Trained!.Family : ValidatedOutcome.FamilyOf(_formula.Model);
         _modelled = _formula?.Outcome ?? new ExpressionScope(_schema).Bind(_schema.Fields[_schema.Target!.Value].Name);
         Array.ForEach(_inputs, input => _columns.RequireUnit(input.Field));
         if (analysis.Question.Outcome is { } text)
