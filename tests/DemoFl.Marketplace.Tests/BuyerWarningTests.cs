@@ -23,7 +23,11 @@ public sealed class BuyerWarningTests
         // A higher price would not win the owner that also excludes the purpose.
         await owners[1].Owner.ReactAsync(owners[1].Known(sale), default);
         Assert.Equal(1, (await market.Buyer.Links.Client.SalesAsync(0, default)).Sales.Single().PricedOut);
-        Assert.StartsWith("1 owner declines because its least pay", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
+        Assert.Collection(
+            await WarningsAsync(market),
+            shortage => Assert.StartsWith("Of the 3 owners that this order needs, at most 2", shortage, StringComparison.Ordinal),
+            price => Assert.StartsWith("1 owner declines because its least pay", price, StringComparison.Ordinal)
+        );
         Assert.Empty(
             SaleViews.StatusOf(market.Buyer.Known(sale) with { Facts = market.Buyer.Known(sale).Facts with { Away = null } }, false).Notices
         );
