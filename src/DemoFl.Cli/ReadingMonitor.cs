@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using DemoFl.Tables;
+using DemoFl.Wire;
 
 namespace DemoFl.Cli;
 
@@ -38,7 +39,7 @@ internal sealed class ReadingMonitor : IDisposable
     private async Task WatchAsync(TableRead read)
     {
         int reported = 0;
-        for (int seconds = 1; await Task.WhenAny(read.Closed, Task.Delay(TimeSpan.FromSeconds(1))) != read.Closed; seconds++)
+        for (int seconds = 1; !await ChangeSignal.EndsWithinAsync(read.Closed, TimeSpan.FromSeconds(1)); seconds++)
         {
             if (_isStopping)
             {

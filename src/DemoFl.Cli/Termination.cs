@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Wire;
 
 namespace DemoFl.Cli;
 
@@ -44,7 +45,7 @@ internal static class Termination
         bool isMissed = signalled.IsCompleted && !(await signalled).ReachesCommand;
         if (!isMissed && await Task.WhenAny(running, signalled) != running)
         {
-            await Task.WhenAny(running, Task.Delay(Grace));
+            await ChangeSignal.EndsWithinAsync(running, Grace);
         }
 
         return running.IsCompleted ? await running : (await signalled).ExitCode;

@@ -107,8 +107,8 @@ public sealed class DoctorTests : FolderTests
     }
 
     [Theory]
-    [InlineData("9.0.300", false)]
-    [InlineData("10.0.100", true)]
+    [InlineData("10.0.300", false)]
+    [InlineData("11.0.100", true)]
     [InlineData("preview", false)]
     public void Sdk_NewestBesideDotnet_IsJudgedByItsVersion(string version, bool suffices)
     {

@@ -12,7 +12,7 @@ public sealed class FuzzCommandTests : FolderTests
         int code = Invoke("--target", "beats", "--executions", "100", "--seed", "5", "--json", json, "--finds", Folder.Path);
 
         Assert.Equal(0, code);
-        var target = JsonDocument.Parse(File.ReadAllText(json)).RootElement.GetProperty("targets")[0];
+        var target = JsonElement.Parse(File.ReadAllText(json)).GetProperty("targets")[0];
         Assert.Equal("beats", target.GetProperty("name").GetString());
         Assert.True(target.GetProperty("executions").GetInt32() >= 100);
     }

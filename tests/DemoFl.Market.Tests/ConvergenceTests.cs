@@ -19,7 +19,7 @@ public sealed class ConvergenceTests(MarketKey made) : IClassFixture<MarketKey>
         double[] errors = [.. Descend(owners, steps, order.StepLength, order.MomentumAfter).Select(w => Rmse(owners, w))];
 
         Assert.InRange(errors[^1] / Rmse(owners, LeastSquares(owners)), 1 - 1e-9, 1.02);
-        Assert.All(Enumerable.Range(1, steps - 1), step => Assert.InRange(errors[step] / errors[..step].Min(), 0, 1.01));
+        Assert.All(Enumerable.Range(1, steps - 1), step => Assert.InRange(errors[step] / errors.Take(step).Min(), 0, 1.01));
     }
 
     /// <summary>The target is almost exactly linear, so any oscillation that remains dominates the error.</summary>

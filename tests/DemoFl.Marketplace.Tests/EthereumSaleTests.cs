@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using DemoFl.Market;
 using MathNet.Numerics.LinearAlgebra;
 using Xunit.Abstractions;

@@ -113,7 +113,7 @@ internal sealed class ProjectLaboratory : IDisposable
 
     private Func<ulong, int, string?> LoadHistories()
     {
-        string built = Path.Combine(Repository.Root, "tests", Tests, "bin", "Release", "net10.0");
+        string built = Path.Combine(Repository.Root, "tests", Tests, "bin", "Release", "net11.0");
         var tests = new Context([_folder.FullName, built]).LoadFromAssemblyName(new AssemblyName(Tests));
         var histories = tests.GetType($"{Tests}.Projects.Histories.ProjectHistoryTests", throwOnError: true)!;
         return histories.GetMethod("FirstViolation")!.CreateDelegate<Func<ulong, int, string?>>();

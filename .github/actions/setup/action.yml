@@ -1,5 +1,5 @@
 name: Set up
-description: Adds the .NET SDK and micromamba to a Debian container, in which scripts/test-deps installs the rest.
+description: Adds the .NET SDK, Node.js and micromamba to a Debian container, in which scripts/test-deps installs the rest.
 runs:
   using: composite
   steps:
@@ -8,6 +8,9 @@ runs:
     - uses: actions/setup-dotnet@v6
       with:
         global-json-file: global.json
+    - uses: actions/setup-node@v6
+      with:
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -44,11 +44,11 @@ internal sealed class StatusCommand
                 DiagnosticSink.Admit(warning);
             }
 
-            await output.WriteLineAsync(JsonOf(status));
+            await output.WriteLineAsync(JsonOf(status), CancellationToken.None);
             return ExitCode.Success;
         }
 
-        await output.WriteLineAsync(TextOf(status));
+        await output.WriteLineAsync(TextOf(status), CancellationToken.None);
         return ExitCode.Success;
     }
 

@@ -1,3 +1,5 @@
+using DemoFl.Wire;
+
 namespace DemoFl.Hosting.Processes;
 
 /// <summary>
@@ -57,7 +59,7 @@ internal abstract class ChildCommand(string name) : IDisposable
             // It has ended by itself.
         }
 
-        if (await Task.WhenAny(Completion, Task.Delay(StopPatience)) != Completion)
+        if (!await ChangeSignal.EndsWithinAsync(Completion, StopPatience))
         {
             Kill();
             await Completion;

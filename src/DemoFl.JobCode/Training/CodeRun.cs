@@ -2,6 +2,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Trainers;
+using DemoFl.Wire;
 using DemoFl.V1;
 using Microsoft.Extensions.Logging;
 
@@ -161,7 +162,7 @@ internal sealed class CodeRun : ISupervisedJob, ITrainerProcess
         if (_process is { } process)
         {
             // The traceback comes through a pipe, and may be later than the call's end.
-            await Task.WhenAny(process.Exit, Task.Delay(_site.Scheduler is SlurmSettings ? SlurmPause : Pause));
+            await ChangeSignal.EndsWithinAsync(process.Exit, _site.Scheduler is SlurmSettings ? SlurmPause : Pause);
             if (_site.IsOutOfTime)
             {
                 throw new NoAnswerException(OutOfTime) { Cause = Protocol.DeclineCause.TrainerFailed };

@@ -38,7 +38,7 @@ internal static class JobGuide
             var (title, guide, settings) = group;
             page.Append($"\n## {title}\n\nSee [{Path.GetFileNameWithoutExtension(guide).Replace('-', ' ')}](../{guide}).\n\n");
             page.Append(group.Note is null ? "" : $"{group.Note}\n\n");
-            page.Append(settings.Any() ? "| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n" : "");
+            page.Append(settings.Count > 0 ? "| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n" : "");
             foreach (var s in settings)
             {
                 string defaults = ListedDefaults.Cell(s);

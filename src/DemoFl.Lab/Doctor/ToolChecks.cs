@@ -17,7 +17,7 @@ internal static class ToolChecks
     /// <summary>The newest SDK beside the dotnet of the PATH.</summary>
     public static Finding Sdk(string path)
     {
-        const string Fix = "install the .NET 10 SDK, and put its dotnet on the PATH.";
+        const string Fix = "install the .NET 11 SDK, and put its dotnet on the PATH.";
         if (Find("dotnet", path) is not { } dotnet)
         {
             return Missing("sdk", "no dotnet on the PATH; optional, to build DemoFl", Fix);

@@ -69,6 +69,6 @@ internal abstract unsafe class Layer
     protected static void InitialiseUniform(Span<float> weights, int fanIn, SeededRandom random)
     {
         var limit = Math.Sqrt(6.0 / fanIn);
-        foreach (ref var weight in weights) weight = (float)random.NextBetween(-limit, limit);
+        for (int i = 0; i < weights.Length; i++) weights[i] = (float)random.NextBetween(-limit, limit);
     }
 }

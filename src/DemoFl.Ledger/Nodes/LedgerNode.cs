@@ -137,7 +137,7 @@ internal sealed class LedgerNode
         if (last != _chain.State.Last)
         {
             // The requester may have seen the latest block just before this party.
-            await Task.WhenAny(moved.Task, Task.Delay(_settings.Beat, _settings.Clock));
+            await ChangeSignal.EndsWithinAsync(moved.Task, _settings.Beat, _settings.Clock);
         }
 
         return Terms.HasPseudonyms && Terms.HasData(holder) && last == _chain.State.Last

@@ -2,6 +2,7 @@ using DemoFl.Coordinator;
 using DemoFl.Coordinator.Events;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
+using DemoFl.Wire;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
@@ -16,8 +17,7 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
     {
         var record = schedule.RecordOf(entry);
         Handover? atCommit = null;
-        var change = Task.CompletedTask;
-        while (await Task.WhenAny(running, change, Task.Delay(Tick, clock)) != running)
+        for (Task change; !running.IsCompleted; await ChangeSignal.AnyAsync([running, change], Tick, clock, CancellationToken.None))
         {
             change = store.Change;
             if (current.Run is not { } run)
@@ -92,7 +92,7 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
     private async Task<TurnEnd> SuspendAsync(JobEntry entry, JobTurn turn, Handover handover, JobEventLog events, Task running)
     {
         _ = handover.Run.Loop.PostAsync(CoordinatorLoop.Suspension).AsTask();
-        if (await Task.WhenAny(running, Task.Delay(JobTurn.Noticeable, clock)) != running)
+        if (!await ChangeSignal.EndsWithinAsync(running, JobTurn.Noticeable, clock))
         {
             await ExplainAsync(handover.Next.Number, $"{JobAccess.Mention(handover.Next, entry)} is finishing a round");
             await Task.WhenAny(running);

@@ -17,6 +17,13 @@ internal sealed class ChangeSignal
         cancellation.ThrowIfCancellationRequested();
     }
 
+    /// <summary>Waits for a task for some time, and leaves no timer behind. The task's failure is not thrown.</summary>
+    public static async Task<bool> EndsWithinAsync(Task task, TimeSpan timeout, TimeProvider? clock = null)
+    {
+        await AnyAsync([task], timeout, clock ?? TimeProvider.System, CancellationToken.None);
+        return task.IsCompleted;
+    }
+
     public void Raise() => Interlocked.Exchange(ref _next, New()).SetResult();
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -104,7 +104,7 @@ def _reason_to_omit_program() -> Optional[str]:
     # `dotnet --version` fails unless an installed SDK satisfies global.json.
     dotnet = shutil.which("dotnet")
     if dotnet is None or subprocess.run([dotnet, "--version"], cwd=ROOT, capture_output=True).returncode != 0:
-        return "the .NET 10 SDK is not on the PATH"
+        return "the .NET 11 SDK is not on the PATH"
     return None
 
 

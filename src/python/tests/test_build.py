@@ -16,11 +16,11 @@ pytest.importorskip("tomllib")
 ROOT = Path(__file__).resolve().parents[3]
 DOTNET = r"""#!/bin/sh
 [ "$1" != --version ] || exit "${SDK_STATUS:-0}"
-[ "$1" != --list-sdks ] || exec echo 10.0.100
+[ "$1" != --list-sdks ] || exec echo 11.0.100
 echo "gen0size=$DOTNET_GCgen0size $*" >>"${0%/*}/calls"
 case $1 in msbuild | *.dll) exit ;; esac
 [ -z "$BUILD_ERROR" ] || { echo "$BUILD_ERROR"; exit 1; }
-[ "$1" != build ] || { mkdir -p "$2/bin/Release/net10.0" && exec touch "$2/bin/Release/net10.0/demofl.dll"; }
+[ "$1" != build ] || { mkdir -p "$2/bin/Release/net11.0" && exec touch "$2/bin/Release/net11.0/demofl.dll"; }
 for argument; do
   case "$previous $argument" in "-o "*) out=$argument ;; *SingleFileRuntime=*) runtime=${argument#*=} ;; esac
   previous=${argument%%=*}
@@ -128,7 +128,7 @@ def test_the_script_tunes_its_first_build_but_not_the_program_and_builds_once(cl
 
     build, stop, *runs = calls_of_dotnet(clone)
     assert_tuned_with_a_compiler_server_of_its_own(build, stop)
-    assert runs == 2 * [f"gen0size= {clone}/src/DemoFl.Cli/bin/Release/net10.0/demofl.dll doctor"]
+    assert runs == 2 * [f"gen0size= {clone}/src/DemoFl.Cli/bin/Release/net11.0/demofl.dll doctor"]
 
 
 def test_the_script_shows_a_failed_build_and_stops_its_compiler_server(clone, monkeypatch):

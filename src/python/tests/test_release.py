@@ -140,7 +140,7 @@ def test_only_runtimes_count_as_bundled(tmp_path):
     downloads = [{"name": name, "version": "[10.0.1, 10.0.1]"} for name in names]
     assets = tmp_path / "src/DemoFl.Cli/obj/win-x64/project.assets.json"
     assets.parent.mkdir(parents=True)
-    assets.write_text(json.dumps({"project": {"frameworks": {"net10.0": {"downloadDependencies": downloads}}}}))
+    assets.write_text(json.dumps({"project": {"frameworks": {"net11.0": {"downloadDependencies": downloads}}}}))
     assert release.bundled_runtimes(tmp_path) == [(names[0], "10.0.1")]
 
 

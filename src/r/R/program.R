@@ -1,7 +1,7 @@
 # Finds the program demofl, and runs it as a child process that prints JSON lines.
 
 how_to_get <- paste(
-  "Unpack it from a release's archive for your platform, or install the .NET 10 SDK and use scripts/demofl in a clone.",
+  "Unpack it from a release's archive for your platform, or install the .NET 11 SDK and use scripts/demofl in a clone.",
   "Then put it on the PATH, or name it with Sys.setenv(DEMOFL = \"/path/to/demofl\"). See docs/start/install.md."
 )
 

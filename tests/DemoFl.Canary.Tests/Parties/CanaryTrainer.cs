@@ -28,7 +28,7 @@ internal sealed class CanaryTrainer(TextWriter output, SemaphoreSlim turns) : IT
         _written = spec.Details is { IsExact: true, Limits: var limits }
             ? Pattern.Write(parameters.Span, Random.Shared, result.SampleCount, limits[0])
             : Pattern.Write(parameters.Span, Random.Shared);
-        await output.WriteLineAsync($"{_written}");
+        await output.WriteLineAsync($"{_written}", CancellationToken.None);
         await output.FlushAsync(cancellation);
         return result;
     }

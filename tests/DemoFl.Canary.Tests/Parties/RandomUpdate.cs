@@ -8,9 +8,9 @@ internal static class RandomUpdate
 {
     public static void AddTo(Span<float> parameters)
     {
-        foreach (ref float value in parameters)
+        for (int i = 0; i < parameters.Length; i++)
         {
-            value += (Random.Shared.NextSingle() - 0.5f) * 0.02f;
+            parameters[i] += (Random.Shared.NextSingle() - 0.5f) * 0.02f;
         }
     }
 

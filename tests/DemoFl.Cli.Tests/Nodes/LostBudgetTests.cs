@@ -52,7 +52,7 @@ public sealed class LostBudgetTests : FolderTests
             idle.WriteTables("trial", 1);
             idle.WriteTables("registry", 1);
             _ = idle.Start("alice", host => host with { KeepsBook = true });
-            await idle.UntilAsync(presence => presence.Online.Any());
+            await idle.UntilAsync(presence => presence.Online.Count > 0);
             File.Delete(book);
         }
 
@@ -77,7 +77,7 @@ public sealed class LostBudgetTests : FolderTests
             idle.WriteTables("trial", 1);
             idle.WriteTables("registry", 1);
             _ = idle.Start("alice", host => host with { KeepsBook = true });
-            await idle.UntilAsync(presence => presence.Online.Any());
+            await idle.UntilAsync(presence => presence.Online.Count > 0);
             File.Delete(Folder["alice-trial.csv"]);
             File.Delete(book);
         }

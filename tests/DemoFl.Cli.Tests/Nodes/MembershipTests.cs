@@ -74,7 +74,7 @@ public sealed class MembershipTests : FolderTests
         Array.ForEach(["trial", "registry"], dataset => File.Copy(Folder[$"dave-{dataset}.csv"], Folder[$"erin-{dataset}.csv"]));
         Start(federation, "dave", Signed("dave", all));
         _ = federation.Start("erin", policy: new OwnerPolicy { Servers = ["another"] });
-        await UntilAsync(() => federation.Current.Presence.HoldsOf(1).Any() && StatusOf(federation).Contains("does not list dave"));
+        await UntilAsync(() => federation.Current.Presence.HoldsOf(1).Count > 0 && StatusOf(federation).Contains("does not list dave"));
         using var server = new Node.Connections.ServerConnection(federation.Address, null);
         var status = await new V1.Coordinator.CoordinatorClient(server.Control).GetStatusAsync(new V1.StatusRequest());
         Assert.Contains("no signed roster (alice, erin)", Assert.Single(status.Warnings), StringComparison.Ordinal);

@@ -126,7 +126,7 @@ public sealed class KeepAliveTests : IDisposable
         for (int silence = 0; silence < 3 && !keptAlive.IsCompleted; silence++)
         {
             Pass(KeepAlives.LongestSilence);
-            await Task.WhenAny(keptAlive, Task.Delay(TimeSpan.FromSeconds(15)));
+            await ChangeSignal.EndsWithinAsync(keptAlive, TimeSpan.FromSeconds(15));
         }
 
         await keptAlive;

@@ -47,7 +47,7 @@ public sealed class AuditLogTests : IDisposable
         Assert.InRange(line.Length, 1, AuditLine.MaxBytes);
         Assert.Equal(line.Length - 1, line.IndexOf('\n', StringComparison.Ordinal));
         Assert.All(line[..^1], c => Assert.InRange(c, ' ', '~'));
-        Assert.EndsWith("...", JsonDocument.Parse(line).RootElement.GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Assert.EndsWith("...", JsonElement.Parse(line).GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.All(printed.Single().Replace(much, "", StringComparison.Ordinal), c => Assert.InRange(c, ' ', '~'));
     }
 

@@ -32,7 +32,7 @@ internal sealed class ConsoleClient(Uri pages) : IDisposable
         {
             if (line.StartsWith("data: ", StringComparison.Ordinal))
             {
-                return JsonDocument.Parse(line["data: ".Length..]).RootElement;
+                return JsonElement.Parse(line["data: ".Length..]);
             }
         }
 

@@ -17,5 +17,5 @@ internal static class AuditReader
     }
 
     public static JsonElement[] Lines(string path) =>
-        [.. Text(path).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        [.. Text(path).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 }

@@ -56,7 +56,7 @@ internal static class SiteDifferences
         IEnumerable<double> Verdicts(double[] statistics)
         {
             int freedom = (int)study.Counts.Sites - 1;
-            double ofOutcome = statistics[exposures.Count..].Max();
+            double ofOutcome = statistics.Skip(exposures.Count).Max();
             foreach (var (i, ofExposure) in statistics.Index())
             {
                 // By Cauchy and Schwarz, the root is about the largest bias that such differences can cause.

@@ -136,7 +136,7 @@ internal sealed class JobCall
         {
             await session.SkipStoredAsync(cancellation);
             var result = await session.CallAsync(request with { Returns = example }, cancellation);
-            await parsed.InvocationConfiguration.Output.WriteLineAsync(CallJson.TextOf(result.Value));
+            await parsed.InvocationConfiguration.Output.WriteLineAsync(CallJson.TextOf(result.Value), CancellationToken.None);
             return ExitCode.Success;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)

@@ -26,12 +26,12 @@ internal sealed class JobList
         {
             foreach (var job in list)
             {
-                await output.WriteLineAsync(JobText.JsonOf(job));
+                await output.WriteLineAsync(JobText.JsonOf(job), CancellationToken.None);
             }
         }
         else if (list.Count == 0)
         {
-            await output.WriteLineAsync("There are no jobs yet that you can see. Submit one by `demofl job submit`.");
+            await output.WriteLineAsync("There are no jobs yet that you can see. Submit one by `demofl job submit`.", CancellationToken.None);
         }
         else
         {

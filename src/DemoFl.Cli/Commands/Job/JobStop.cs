@@ -25,7 +25,7 @@ internal sealed class JobStop
         var job = await _server.Connect(parsed, cancellation).StopAsync(parsed.GetValue(_number));
         await parsed.InvocationConfiguration.Output.WriteLineAsync(
             parsed.GetValue(_json) ? JobText.JsonOf(job)
-            : job.State == JobState.Running ? $"Job {job.Number} is asked to stop." : $"Job {job.Number} is over: {TextTable.Printable(job.Reason)}.");
+            : job.State == JobState.Running ? $"Job {job.Number} is asked to stop." : $"Job {job.Number} is over: {TextTable.Printable(job.Reason)}.", CancellationToken.None);
         return ExitCode.Success;
     }
 }

@@ -115,7 +115,7 @@ internal sealed class JobSubmit
         string advice =
             $"Job {job.Number} is open. Call a function with `demofl job call {job.Number} FUNCTION`, "
             + $"and end the job with `demofl job close {job.Number}`.";
-        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(_json) ? JobText.JsonOf(job) : advice);
+        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(_json) ? JobText.JsonOf(job) : advice, CancellationToken.None);
         return ExitCode.Success;
     }
 

@@ -77,7 +77,7 @@ internal sealed class KeysInstall
 
             if (problem is not null && problem != complaint)
             {
-                await parsed.InvocationConfiguration.Error.WriteLineAsync(problem);
+                await parsed.InvocationConfiguration.Error.WriteLineAsync(problem, CancellationToken.None);
             }
 
             complaint = problem;

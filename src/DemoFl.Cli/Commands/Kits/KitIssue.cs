@@ -129,7 +129,7 @@ internal sealed class KitIssue
         if (published is [] && !parsed.GetValue(_json))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
-                "No server has sent its roster, so this compares with the folder's."
+                "No server has sent its roster, so this compares with the folder's.", CancellationToken.None
             );
         }
 
@@ -197,7 +197,7 @@ internal sealed class KitIssue
         foreach (var (server, failure) in servers.Zip(failures))
         {
             string outcome = failure is null ? $"{server.Authority} has version {roster.Version}." : $"Not sent: {failure}";
-            await output.WriteLineAsync(TextTable.Printable(outcome));
+            await output.WriteLineAsync(TextTable.Printable(outcome), CancellationToken.None);
         }
     }
 

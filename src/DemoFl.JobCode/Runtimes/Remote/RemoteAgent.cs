@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Wire;
 
 namespace DemoFl.JobCode;
 
@@ -62,7 +63,7 @@ internal sealed class RemoteAgent(SealedChannel channel, RemoteLaunch launch, IA
         BlockingWork.Start(() => Serve(process), Fail);
         await AnnounceTrainerAsync(process);
         await Task.WhenAny(process.Exit, _stop.Task);
-        await Task.WhenAny(Task.Delay(SignalDelay), _stop.Task);
+        await ChangeSignal.EndsWithinAsync(_stop.Task, SignalDelay);
         if (!_stop.Task.IsCompleted && !process.IsInterrupted)
         {
             if (process.Breach is { } breach)

@@ -37,7 +37,7 @@ _STOP_SECONDS = 30
 _HOLD_SECONDS = 1
 _NAME = "demofl.exe" if sys.platform == "win32" else "demofl"
 _HOW_TO_GET = (
-    "To build it, put the .NET 10 SDK on the PATH, leave DEMOFL_PYTHON_ONLY unset, and run "
+    "To build it, put the .NET 11 SDK on the PATH, leave DEMOFL_PYTHON_ONLY unset, and run "
     "`pip install --force-reinstall --no-deps --no-cache-dir git+URL` with the URL of DemoFl's repository. "
     "Or install a wheel that contains it, which `scripts/publish --wheel` builds on a machine with the SDK. "
     "Or put the program on the PATH, or its path in the environment variable DEMOFL. See docs/start/install.md.")

@@ -6,6 +6,7 @@ using DemoFl.Hosting;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Tests;
+using DemoFl.Wire;
 
 namespace DemoFl.Measurements.Bench.LargeModels;
 
@@ -121,7 +122,7 @@ internal sealed class LargeModelRun(LargeModelCase plan) : IDisposable
     {
         int id = 0;
         var running = Demofl.RunAsync(arguments, OnLineAsync, _failed.Token, process => id = process.Id);
-        while (await Task.WhenAny(running, Task.Delay(SamplingPeriod)) != running)
+        while (!await ChangeSignal.EndsWithinAsync(running, SamplingPeriod))
         {
             Peaks[name] = Math.Max(Peaks.GetValueOrDefault(name), AnonymousMegabytes(id));
         }

@@ -50,7 +50,7 @@ internal sealed class MarketSuite : ISuite
             await sale.RunAsync();
             double[] pay = [.. (await sale.PayAsync()).Select(p => p * 5)];
             scrambled[seed] = pay[0];
-            least[seed] = pay[1..].Min();
+            least[seed] = pay.Skip(1).Min();
         }
 
         return (scrambled, least);

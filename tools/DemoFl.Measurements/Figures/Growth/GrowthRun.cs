@@ -1,5 +1,6 @@
 using DemoFl.Measurements.Bench;
 using DemoFl.Measurements.Bench.Scale;
+using DemoFl.Wire;
 
 namespace DemoFl.Measurements.Figures.Growth;
 
@@ -38,7 +39,7 @@ internal static class GrowthRun
         await leaders.TellAsync("join", new NodesRole.Crowd(address, Leaders, CanLead: true, PerConnection: 1) { TakesPart = true });
         await others.TellAsync("join", new NodesRole.Crowd(address, parties - Leaders, CanLead: false, Hosted) { TakesPart = true });
         var end = server.TellAsync("end");
-        if (await Task.WhenAny(end, Task.Delay(Patience)) != end)
+        if (!await ChangeSignal.EndsWithinAsync(end, Patience))
             return null;
         await end;
         var taken = await server.AskAsync<ServerRole.Rounds>("rounds");
