@@ -9,7 +9,7 @@ anova.demofl_result <- function(object, ..., test = NULL) {
   if (length(fits) == 1) {
     fail(
       "anova() of one model would refit it term by term. Give it nested fits, as in anova(update(fit, . ~ . - age), fit). ",
-      "The result's $tables$tests has the test of each term, as from drop1()."
+      "drop1() has the test of each term."
     )
   }
   lapply(fits, require_likelihood)
@@ -20,6 +20,9 @@ anova.demofl_result <- function(object, ..., test = NULL) {
 }
 
 require_likelihood <- function(fit) {
+  if (is_imputed(fit) || isTRUE(fit$json[["family"]] %in% c("quasipoisson", "negative-binomial"))) {
+    fail("anova() does not compare imputed, quasi-Poisson or negative binomial models. drop1() tests the larger one's terms.")
+  }
   if (isTRUE(fit$json[["robust"]]) || has_random_intercept(fit)) {
     table <- if (is.null(fit$tables[["robust-tests"]])) "tests" else "`robust-tests`"
     fail(
@@ -27,6 +30,30 @@ require_likelihood <- function(fit) {
       "Use its Wald tests in $tables$", table, "."
     )
   }
+}
+
+# The job has already tested each term that no interaction contains.
+drop1.demofl_result <- function(object, scope, test = NULL, question = NULL, ...) {
+  fit <- model_of(object, question)
+  if (!"logLikelihood" %in% names(fit$json)) {
+    fail("drop1() needs a regression or a Cox model with a formula.")
+  }
+  name <- intersect(c("robust-tests", if (!isTRUE(test %in% c("Chisq", "LRT"))) "anova", "tests"), names(fit$tables))[1]
+  tests <- fit$tables[[name]]
+  is_f_test <- "F" %in% names(tests)
+  if (!is.null(test)) {
+    one_of(test, if (is_f_test) "F" else c("Chisq", "LRT"), "test")
+  }
+  terms <- setdiff(tests$term, "all terms")
+  wanted <- if (missing(scope)) terms else if (is.character(scope)) scope else attr(stats::terms(scope), "term.labels")
+  if (length(terms) == 0 || !all(wanted %in% terms)) {
+    fail("This model has tests of these terms: ", if (length(terms) > 0) toString(terms) else "none", ". Compare two fits with anova().")
+  }
+  tests <- tests[match(wanted, tests$term), ]
+  table <- data.frame(tests$df, tests[[2]], tests$p, row.names = tests$term)
+  names(table) <- c("Df", if (is_f_test) c("F value", "Pr(>F)") else c("Chisq", "Pr(>Chi)"))
+  title <- Find(function(table) table[["name"]] == name, fit$json[["tables"]])[["title"]]
+  anova_table(table, paste0("Single term deletions: ", title, "\n"), list(fit))
 }
 
 require_comparable_fits <- function(one, other) {

@@ -15,8 +15,11 @@ stored_model <- function(fit) {
 # A regression or Cox model with a formula.
 fit_of <- function(result, question, needed_by) {
   fit <- answer_of(result, question)
-  if (is.null(fit$json[["logLikelihood"]]) || !has_model(fit)) {
-    fail(needed_by, "() needs a regression or a Cox model with a formula, and its file result-model.json. This result has none.")
+  if (!"logLikelihood" %in% names(fit$json) || !has_model(fit)) {
+    fail(
+      needed_by, "() needs a regression or a Cox model with a formula and without tt(), and its file result-model.json. ",
+      "This result has none."
+    )
   }
   fit
 }
@@ -27,6 +30,10 @@ is_cox <- function(fit) {
 
 is_linear <- function(fit) {
   identical(fit$json[["family"]], "gaussian")
+}
+
+is_imputed <- function(fit) {
+  !is.null(fit$json[["imputations"]])
 }
 
 has_random_intercept <- function(fit) {
@@ -69,6 +76,10 @@ logLik.demofl_result <- function(object, question = NULL, ...) {
 
 log_likelihood <- function(fit) {
   value <- fit$json[["logLikelihood"]]
+  if (is.null(value)) {
+    # As in R, a quasi-likelihood has none. Those of several imputations cannot be pooled.
+    return(structure(NA_real_, df = sum(!is.na(coef(fit))), nobs = nobs(fit), class = "logLik"))
+  }
   # The AIC also counts the parameters that are no coefficients: variances, and the intercepts of strata.
   parameters <- if (is_cox(fit)) sum(!is.na(coef(fit))) else round(fit$json[["aic"]] / 2 + value)
   structure(value, df = parameters, nobs = nobs(fit), class = "logLik")
@@ -104,6 +115,9 @@ fixed_effects_figure <- function(fit, field) {
   if (has_random_intercept(fit)) {
     fail("A model with a random intercept has no residual deviance or degrees of freedom. Use logLik() or AIC().")
   }
+  if (is_imputed(fit)) {
+    fail("A model of imputed rows has no deviance or residual degrees of freedom. Use the pooled tests of drop1().")
+  }
   fit$json[[field]]
 }
 
@@ -117,7 +131,8 @@ sigma.demofl_result <- function(object, question = NULL, ...) {
 
 # The likelihood-ratio test against the model without any term; NULL if the fit has only Wald tests.
 overall_test <- function(fit) {
-  has_wald_tests <- has_random_intercept(fit) || (isTRUE(fit$json[["robust"]]) && is.null(fit$tables[["robust-tests"]]))
+  is_only_robust <- isTRUE(fit$json[["robust"]]) && is.null(fit$tables[["robust-tests"]])
+  has_wald_tests <- has_random_intercept(fit) || is_imputed(fit) || is_only_robust
   tests <- fit$tables[["tests"]]
   if (!has_wald_tests && "all terms" %in% tests$term) tests[tests$term == "all terms", ]
 }

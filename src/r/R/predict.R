@@ -44,7 +44,7 @@ prediction_type <- function(fit, type) {
     types <- rev(types)
   }
   if (is_text(type) && !is.na(pmatch(type, c("terms", "expected", "survival"))) && is.na(pmatch(type, types))) {
-    lacking <- if (startsWith(type, "t")) "the means of the sites' rows" else "a baseline hazard, which stays at each site"
+    lacking <- if (startsWith(type, "t")) "the means of the sites' rows" else "a baseline hazard, which stays at each site (see ?survfit.demofl_result)"
     fail("type = \"", type, "\" needs ", lacking, ". Use ", paste(dQuote(types, FALSE), collapse = " or "), ".")
   }
   if (is.null(type)) types[1] else one_of(type, types, "type")
@@ -137,7 +137,7 @@ ask_for_predictions <- function(fit, rows, diagnostics) {
 # As from predict.lm().
 linear_form <- function(fit, linear, has_errors, interval, level) {
   predicted <- linear$fit
-  freedom <- fit$json[["freedom"]]
+  freedom <- if (is_imputed(fit)) min(freedom_of(fit), na.rm = TRUE) else fit$json[["freedom"]]
   scale <- fit$json[["residualSd"]]
   if (interval != "none") {
     require_level(level, "level")
@@ -165,5 +165,5 @@ scaled_form <- function(fit, linear, type, has_errors) {
   if (!has_errors) {
     return(predicted$fit)
   }
-  if (is_cox(fit)) predicted else c(predicted, residual.scale = 1)
+  if (is_cox(fit)) predicted else c(predicted, residual.scale = sqrt(c(fit$json[["dispersion"]], 1)[1]))
 }

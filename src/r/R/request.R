@@ -20,7 +20,7 @@ model_arguments <- c(
   offset = "Write it as a term of the formula, as in + offset(log(years)).",
   cluster = "Write it as a term of the formula, as in + cluster(patient).",
   ties = "A Cox model always uses Efron's method, as coxph() does by default.",
-  na.action = "A model always leaves out the rows that lack one of its variables.",
+  na.action = "A model leaves out the rows that lack one of its variables, unless you set imputations.",
   contrasts = "A model always has treatment contrasts. Choose their reference with relevel()."
 )
 
@@ -202,7 +202,7 @@ filled_value <- function(value, key, scope) {
     return(fill_formula(value, scope))
   }
   expression <- if (is_call(value, "~")) value[[2]] else value
-  is_variable <- key %in% c("by", "columns", "complete", "competing", "outcome")
+  is_variable <- key %in% c("by", "columns", "complete", "competing", "outcome", "impute")
   call("~", if (is_variable) fill_variable(expression, scope) else fill_expression(expression, scope))
 }
 

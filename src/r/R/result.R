@@ -51,7 +51,9 @@ new_result <- function(json, folder, found, question = NULL) {
   # The fitted formula is read now, so that the result outlasts its folder.
   file <- model_path(folder, question)
   model <- if (file.exists(file)) paste(readLines(file, encoding = "UTF-8", warn = FALSE), collapse = "\n")
-  structure(c(fields, list(folder = folder, json = json)), question = question, model = model, class = "demofl_result")
+  # With this class, the functions of the package survival reach the methods that say what to call instead.
+  classes <- c("demofl_result", if (identical(json[["task"]], "cox")) "coxph")
+  structure(c(fields, list(folder = folder, json = json)), question = question, model = model, class = classes)
 }
 
 diagnostics_frame <- function(found) {
@@ -113,7 +115,7 @@ summary.demofl_result <- function(object, question = NULL, names = getOption("de
     return(object)
   }
   table <- coefficient_table(object, names)
-  statistic <- if (is.finite(freedom_of(object))) "t" else "z"
+  statistic <- if (any(is.finite(freedom_of(object)))) "t" else "z"
   columns <- c("Estimate", "Std. Error", paste(statistic, "value"), sprintf("Pr(>|%s|)", statistic))
   coefficients <- as.matrix(table[c("coefficient", "std. error", "statistic", "p")])
   dimnames(coefficients) <- list(table$term, columns)
@@ -157,7 +159,8 @@ confint.demofl_result <- function(object, parm, level = 0.95, question = NULL, n
   model <- model_of(object, question)
   table <- coefficient_table(model, names)
   tails <- c(1 - level, 1 + level) / 2
-  bounds <- table$coefficient + outer(table$`std. error`, stats::qt(tails, freedom_of(model)))
+  freedom <- freedom_of(model)[table$position]
+  bounds <- table$coefficient + table$`std. error` * cbind(stats::qt(tails[1], freedom), stats::qt(tails[2], freedom))
   dimnames(bounds) <- list(table$term, paste(format(100 * tails, trim = TRUE, scientific = FALSE, digits = 3), "%"))
   if (missing(parm)) {
     return(bounds)
@@ -177,10 +180,15 @@ require_level <- function(level, name) {
   }
 }
 
-# A linear model without a random intercept has t tests. Infinite degrees of freedom give the normal distribution.
+# One number for each coefficient. A model that estimates its dispersion has t tests, and infinite degrees of freedom give normal ones.
 freedom_of <- function(model) {
-  freedom <- model$json[["freedom"]]
-  if (identical(model$json[["family"]], "gaussian") && !is.null(freedom)) freedom else Inf
+  terms <- model$tables[["coefficients"]]$term
+  if (is_imputed(model)) {
+    pooled <- model$tables[["missing-information"]]
+    return(pooled$df[match(terms, pooled$term)])
+  }
+  has_dispersion <- is_linear(model) || (identical(model$json[["family"]], "quasipoisson") && !isTRUE(model$json[["robust"]]))
+  rep(c(if (has_dispersion) model$json[["freedom"]], Inf)[1], length(terms))
 }
 
 question_of <- function(result, question) {

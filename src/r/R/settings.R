@@ -64,6 +64,9 @@ key_value <- function(key, value) {
     columns <- vapply(derived_names(value), quoted_name, "")
     return(paste(columns, "=", vapply(value, setting_text, "", key = key), collapse = "; "))
   }
+  if (key == "at" && !is.null(names(value)) && !is.language(value)) {
+    return(paste(unlist(Map(at_item, names(value), value)), collapse = "; "))
+  }
   if (key %in% c("by", "weights", "where", "score", "outcome")) {
     require_no_vector(value, key)
   }
@@ -75,6 +78,18 @@ key_value <- function(key, value) {
     fail("The job key ", key, " is empty. Give it a value, or leave it out.")
   }
   lapply(unname(value), setting_text, key = key)
+}
+
+# An item without a name is a column, all of whose categories are set in turn.
+at_item <- function(name, values) {
+  if (!nzchar(name)) {
+    return(setting_text(values, "at"))
+  }
+  if (!is.atomic(values) || anyNA(values)) {
+    fail("at takes numbers and categories, as in at = list(arm = c(\"control\", \"drug\"), age = 60).")
+  }
+  texts <- if (is.numeric(values)) number_text(values) else if (is.logical(values)) values else sprintf("\"%s\"", as.character(values))
+  sprintf("%s = c(%s)", quoted_name(name), toString(texts))
 }
 
 require_no_vector <- function(value, key) {
@@ -124,14 +139,18 @@ family_name <- function(family) {
   if (is.function(family)) {
     family <- family()
   }
-  usual_links <- c(gaussian = "identity", binomial = "logit", poisson = "log")
-  if (!identical(unname(usual_links[family$family]), family$link)) {
+  known <- c(
+    "gaussian identity" = "gaussian", "binomial logit" = "binomial", "binomial log" = "log-binomial",
+    "poisson log" = "poisson", "quasipoisson log" = "quasipoisson"
+  )
+  name <- unname(known[paste(family$family, family$link)])
+  if (is.na(name)) {
     fail(
-      "There is no family ", family$family, " with the link ", family$link,
-      ". Use gaussian, binomial or poisson with its usual link, or write the model as site functions."
+      "There is no family ", family$family, " with the link ", family$link, ". Use gaussian, binomial, binomial(\"log\"), poisson, ",
+      "quasipoisson or \"negative-binomial\", or write the model as site functions."
     )
   }
-  family$family
+  name
 }
 
 # 15 digits if they give the same number back, and otherwise 17. R's own parser does not always round correctly, so it cannot tell.

@@ -24,6 +24,9 @@ tidy.demofl_result <- function(x, conf.int = FALSE, conf.level = 0.95, exponenti
 glance.demofl_result <- function(x, question = NULL, ...) {
   # nolint end
   fit <- fit_of(x, question, "glance")
+  if (is_imputed(fit)) {
+    return(tibble_of(list(nimp = fit$json[["imputations"]], nobs = fit$json[["rows"]])))
+  }
   likelihood <- logLik(fit)
   criteria <- list(logLik = as.double(likelihood), AIC = stats::AIC(likelihood), BIC = stats::BIC(likelihood))
   if (has_random_intercept(fit)) {

@@ -32,7 +32,8 @@ test_that("the keys of questions are converted like a job's, and arguments overr
 
 test_that("values that would change their meaning are refused", {
   expect_error(set_by(family = binomial("probit")), "link probit", class = "demofl_error")
-  expect_error(set_by(family = quasipoisson), "no family quasipoisson")
+  expect_error(set_by(family = Gamma), "no family Gamma")
+  expect_error(set_by(at = list(age = NA)), "takes numbers and categories")
   expect_error(set_by(where = 60 >= 55), "tilde")
   expect_error(set_by(columns = character()), "is empty")
   expect_error(set_by(times = c(1, NA)), "no NA")
