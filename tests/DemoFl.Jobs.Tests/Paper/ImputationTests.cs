@@ -13,13 +13,13 @@ public sealed class ImputationTests : InMemoryFolderTests
     [Theory]
     [InlineData("regression | formula=died ~ arm + log(marker) + stage")]
     [InlineData("regression | formula=visits ~ arm + stage + strata(site) | family=negative-binomial")]
-    [InlineData("regression | formula=days ~ arm + sqrt(marker) + (1 | gap) | complete=gap")]
+    [InlineData("regression | formula=days ~ arm + sqrt(marker) + (1|gap) | complete=gap")]
     [InlineData("regression | formula=died ~ arm | propensity=arm ~ age + log(marker)")]
     [InlineData($"{Cox} | at=arm | times=365 | competing=other")]
     [InlineData("cox | formula=Surv(entry, days, died) ~ tt(arm) + cut(marker, c(-Inf, 20, Inf)) | periods=365")]
     public async Task Ask_AnyModel_UsesAllRowsAndPoolsItsFits(string question)
     {
-        var result = await PaperTable.SitesIn(Folder).AskAsync($"{question.Replace("1 | gap", "1|gap", StringComparison.Ordinal)} | {Keys}");
+        var result = await PaperTable.SitesIn(Folder).AskAsync($"{question} | {Keys}");
 
         Assert.InRange((long)result.Details["rows"]!, PaperTable.Sizes.Sum() - 1, PaperTable.Sizes.Sum());
         Assert.All(result.Column("missing-information", "fraction"), fraction => Assert.InRange(fraction, 1e-4, 0.9));

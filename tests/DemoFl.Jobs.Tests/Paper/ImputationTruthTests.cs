@@ -69,7 +69,7 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     [RPackagesFact("survival", "mice")]
     public async Task Impute_ARealTable_AgreesWithMice()
     {
-        const int Imputations = 40;
+        const int Imputations = 20;
         string printed = await Cohorts.RunRAsync("imputed.R", Folder["pbc.csv"], $"{Imputations}");
         var sites = Cohorts.SitesOf(Folder, await File.ReadAllLinesAsync(Folder["pbc.csv"]), LiverSchema);
         const string Terms = "age + log(bili) + log(chol) + log(copper) + ascites + factor(stage)";

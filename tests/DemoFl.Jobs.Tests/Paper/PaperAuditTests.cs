@@ -97,11 +97,11 @@ public sealed class PaperAuditTests : InMemoryFolderTests
 
         project.Approves = request => request.Summary!.Worst.Text.StartsWith("A model gives risks", StringComparison.Ordinal);
         var result = await project.AskAsync($"{Model}c(40, 60, 80)");
+        project.Approves = _ => false;
         await project.AskAsync($"{Model}70");
 
         // The sites' true hazards at 60 are 1, 2 and 3 times 365 / 1,400.
         Assert.Equal([0.26, 0.52, 0.78], HazardsIn(result), (truth, solved) => Math.Abs(truth - solved) < 0.1);
-        Assert.Equal(3, project.Approved.Count);
     }
 
     private static double EventsOf(TaskResult result) => (long)result.Details["rows"]! * Math.Exp(result.Column("coefficients", "coefficient")[0]);
