@@ -5,13 +5,17 @@ namespace DemoFl.Channels.Curve;
 /// <summary>Portable ECDH through the .NET class. Owns the key.</summary>
 internal sealed class PlatformCurveKey(ECDiffieHellman key) : CurveKey
 {
+    private static readonly byte[] Prime = Convert.FromHexString("ffffffff00000001000000000000000000000000ffffffffffffffffffffffff");
+
     public override byte[] Point { get; } = Encoded(key.ExportParameters(includePrivateParameters: false).Q);
 
     public override void Dispose() => key.Dispose();
 
     protected override bool TryMultiply(ReadOnlySpan<byte> peer, Span<byte> secret)
     {
-        using var imported = TryImport(peer);
+        // The platform would reduce a larger coordinate, and so accept a second encoding of a point.
+        bool isReduced = IsBelowPrime(peer.Slice(1, CoordinateSize)) && IsBelowPrime(peer[^CoordinateSize..]);
+        using var imported = isReduced ? TryImport(peer) : null;
         if (imported is null)
         {
             return false;
@@ -23,6 +27,8 @@ internal sealed class PlatformCurveKey(ECDiffieHellman key) : CurveKey
         CryptographicOperations.ZeroMemory(agreed);
         return true;
     }
+
+    private static bool IsBelowPrime(ReadOnlySpan<byte> coordinate) => coordinate.SequenceCompareTo(Prime) < 0;
 
     private static byte[] Encoded(ECPoint point) => [Uncompressed, .. point.X!, .. point.Y!];
 

@@ -29,7 +29,8 @@ internal static class FirstContact
             return proxy.IsFinal ? new($"{proxy.Reason}. {proxy.Advice}", IsAtThisEnd: proxy.NeedsCredentials) : null;
         }
 
-        if (CallFailure.Causes(failure).OfType<AuthenticationException>().FirstOrDefault() is { } tls and not CertificateChangedException)
+        // An exception of the certificate's check arrives inside another one.
+        if (CallFailure.Causes(failure).OfType<AuthenticationException>().LastOrDefault() is { } tls and not CertificateChangedException)
         {
             bool isUntrusted = server is { CertificateComplaint: not null, IsOutOfTime: false };
             return new(TextOf(server, tls), IsAtThisEnd: isUntrusted);

@@ -48,7 +48,7 @@ internal sealed record ProxyFailure(string Reason, string Advice, bool IsFinal)
             .FirstOrDefault(e =>
                 e
                     is HttpRequestException { HttpRequestError: HttpRequestError.VersionNegotiationError }
-                        or AuthenticationException { InnerException: not null }
+                        or AuthenticationException { InnerException: not (null or CertificateChangedException) }
             );
         return refused is null
             ? null
