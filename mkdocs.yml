@@ -65,6 +65,7 @@ nav:
       - guides/validation.md
       - guides/sites.md
       - guides/r.md
+      - guides/paper.md
   - Your own method:
       - start/tutorial-functions.md
       - guides/site-functions.md

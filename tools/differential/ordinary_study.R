@@ -6,6 +6,9 @@ arguments <- commandArgs(trailingOnly = TRUE)
 sites <- c("north", "east", "south")
 
 studies <- list(
+  paper = list(
+    rows = with(flchain, data.frame(age, sex, creatinine, days = futime, death = death == 1, mgus = mgus == 1, high = flc.grp == 10))
+  ),
   flchain = list(
     rows = transform(flchain[names(flchain) != "chapter"], mgus = mgus == 1, death = death == 1),
     time = "futime", exposure = "mgus", second = "sex", baseline = c("age", "sex", "kappa", "lambda", "creatinine"),
@@ -51,6 +54,17 @@ ask <- function(task, ...) {
   follow(submit(service, project = project, task = task, ...))
 }
 model <- function(task, outcome, terms, ...) ask(task, formula = paste(outcome, "~", paste(terms, collapse = " + ")), ...)
+
+if (arguments[1] == "paper") {
+  paper <- ask("study", where = ~ age >= 60 & !mgus, questions = list(
+    baseline = list(task = "table-one", by = "high", columns = c("age", "sex", "creatinine")),
+    adjusted = list(
+      task = "cox", formula = Surv(days, death) ~ high + age + sex + log(creatinine), imputations = 20, at = "high", times = c(1825, 3650)
+    )
+  ))
+  stopifnot(!anyNA(paper$questions$adjusted$tables$risks$risk))
+  quit()
+}
 
 survival <- sprintf("Surv(%s, death)", study$time)
 adjusted <- c(study$exposure, study$adjusted)

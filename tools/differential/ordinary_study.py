@@ -1,6 +1,7 @@
-"""The owners' decisions in ordinary studies from R, with kits as issued: scripts/differential ordinary [flchain|rotterdam|pbc]...
+"""The owners' decisions in ordinary studies from R, with kits as issued: scripts/differential ordinary [flchain|rotterdam|pbc|paper]...
 
 Each study has 18 questions in a project with default terms, at three sites. An owner may be asked about the project, and twice more.
+The study paper has only the questions of docs/guides/paper.md, and must need no further decision.
 """
 
 import contextlib
@@ -19,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "src" / "python" / "tests" / "federated"))
 from test_project_session import R_PACKAGE, Owner, issue_kits  # noqa: E402
 
-STUDIES = ["flchain", "rotterdam", "pbc"]
+STUDIES = ["flchain", "rotterdam", "pbc", "paper"]
 SCRIPT = Path(__file__).with_suffix(".R")
 FURTHER_DECISIONS = 2
 
@@ -52,7 +53,7 @@ def requests_in(study, folder):
 
 def main(studies):
     os.environ.pop("DEMOFL_PROFILE", None)
-    most = 0
+    holds = True
     with tempfile.TemporaryDirectory(prefix="demofl-ordinary.") as temporary:
         run(["R", "CMD", "INSTALL", "--no-docs", f"--library={temporary}", R_PACKAGE], Path(temporary))
         os.environ["R_LIBS"] = os.pathsep.join(filter(None, [temporary, os.environ.get("R_LIBS")]))
@@ -61,8 +62,8 @@ def main(studies):
                 print(f"{study}, {site}: the project and {len(further)} further decisions", flush=True)
                 for request in further:
                     print(*(f"  {line}" for line in request["summary"]), "", sep="\n")
-                most = max(most, len(further))
-    return most <= FURTHER_DECISIONS
+                holds &= len(further) <= (0 if study == "paper" else FURTHER_DECISIONS)
+    return holds
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ internal static class StudyDeclarations
     /// <summary>The result of a regression or Cox model.</summary>
     private const string ModelResult =
         "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
-        + "that two categories share (at level strict, only if they are enough); "
+        + "that two categories share (at level strict, only if they are enough); with imputations, the number of imputed values; "
         + BySite;
 
     /// <summary>The counts that the server sees in every question.</summary>
@@ -26,6 +26,10 @@ internal static class StudyDeclarations
     public const string BySite = "with by-site and every owner's consent, also each site's own figures";
 
     private const string Flow = "with a filter, the numbers of persons in all and of those whom its conditions remove";
+
+    private const string OfImputation =
+        "with imputations, these sums for each, and the moments, counts and cross products of the rows that have each column, "
+        + "of which it stores only the moments and the imputation models' coefficients";
 
     private const string SiteTests = "sums of squares that test whether sites differ";
 
@@ -45,7 +49,8 @@ internal static class StudyDeclarations
             task: "regression",
             title: "Regression by formula",
             sums: "totals and moments, gradients and weighted cross products of the columns at each step, "
-                + $"{SiteTests}, and for strata or groups their number, sizes and heterogeneity",
+                + $"{SiteTests}, and for strata or groups their number, sizes and heterogeneity; sums of residuals for a dispersion; "
+                + OfImputation,
             result: ModelResult,
             strictCaveat: ForgeryCaveat
         ),
@@ -53,16 +58,19 @@ internal static class StudyDeclarations
             subject: "survival",
             task: "survival",
             title: "Survival curves",
-            sums: $"events and censored rows per interval, with competing risks for each cause, {SiteTests}, and log-rank sums",
-            result: "the curves and numbers at risk",
+            sums: "events and censored rows per interval, with competing risks for each cause, any entries, "
+                + $"{SiteTests}, and log-rank sums",
+            result: "any restricted means, the curves and numbers at risk",
             strictCaveat: "Intervals are merged to enough events, but the number of censored rows in one can be small."
         ),
         .. AtBothLevels(
             subject: "cox",
             task: "cox",
             title: "Cox regression",
-            sums: "scores and information at each step, also weighted by time, and the number and heterogeneity of strata, but no risk set",
-            result: ModelResult,
+            sums: "scores and information at each step, also weighted by time or by period, and the number and heterogeneity of strata, "
+                + "but no risk set; for risks, the events and censored rows per interval and the sums of the rows' influences, which it "
+                + $"does not store; {OfImputation}",
+            result: $"any risks, as means over all sites at steps of at least m events; {ModelResult}",
             strictCaveat: ForgeryCaveat
         ),
         new("validate-audited", "validate", Protection.Audited)

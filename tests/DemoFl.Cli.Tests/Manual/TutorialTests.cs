@@ -76,6 +76,15 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Contains(page.Quote("hazard ratio"), await RunAsync(page, needsProcesses: true), StringComparison.Ordinal);
     }
 
+    [RPackageFact]
+    public async Task Paper_AsTyped_PrintsItsTablesAndDrawsItsFigures()
+    {
+        var page = new Tutorial("../guides/paper.md");
+
+        Assert.Contains(page.Quote("hazard ratio"), await RunAsync(page), StringComparison.Ordinal);
+        Assert.Contains("/Count 2", File.ReadAllText(Folder["figures.pdf"]), StringComparison.Ordinal);
+    }
+
     [UnixFact]
     public async Task Federation_AsTyped_TrainsFromKitsAndChangesMembers()
     {
