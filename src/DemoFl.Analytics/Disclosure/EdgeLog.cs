@@ -33,7 +33,11 @@ internal sealed partial record LoggedEdges(string Question, string Clock, string
         var keys = conditions.Select(condition => condition.Key).Order(StringComparer.Ordinal).Prepend(time.Key);
         var names = time.Fields.ToDictionary(field => field.ToString(CultureInfo.InvariantCulture), table.NameOf);
         string clock = FieldKey().Replace(string.Join(' ', keys), field => $"`{names.GetValueOrDefault(field.Value[1..], field.Value)}`");
-        return new LoggedEdges($"{question}", clock, [.. names.Values]) { Edges = study.CurveEdges.Times, IsPooled = study.Analysis.PoolsSteps };
+        return new LoggedEdges($"{question}", clock, [.. names.Values])
+        {
+            Edges = study.CurveEdges.Times,
+            IsPooled = study.Analysis.PoolsSteps,
+        };
     }
 
     [GeneratedRegex("#[0-9]+")]

@@ -109,7 +109,8 @@ internal sealed class TokenCommand
         if (open is not [] && !parsed.GetValue(_json))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
-                $"Its unfinished jobs continue: {string.Join(", ", open)}. `demofl job stop` ends one.", CancellationToken.None
+                $"Its unfinished jobs continue: {string.Join(", ", open)}. `demofl job stop` ends one.",
+                CancellationToken.None
             );
         }
     }
@@ -135,17 +136,26 @@ internal sealed class TokenCommand
         var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(_json))
         {
-            await output.WriteAsync(string.Concat(list.Tokens.Select(token => JsonOf(token) + Environment.NewLine)), CancellationToken.None);
+            await output.WriteAsync(
+                string.Concat(list.Tokens.Select(token => JsonOf(token) + Environment.NewLine)),
+                CancellationToken.None
+            );
             if (list.People.Count > 0)
             {
                 // Scripts take each line of the output for a token that they can revoke.
                 string people = string.Join(", ", list.People.Select(person => $"{person.Name} ({person.Role.Name()})"));
-                await parsed.InvocationConfiguration.Error.WriteLineAsync(TextTable.Printable($"The signed roster also admits {people}."), CancellationToken.None);
+                await parsed.InvocationConfiguration.Error.WriteLineAsync(
+                    TextTable.Printable($"The signed roster also admits {people}."),
+                    CancellationToken.None
+                );
             }
         }
         else if (list.Tokens.Count + list.People.Count == 0)
         {
-            await output.WriteLineAsync("There are no named tokens. Create one with `demofl token create NAME --role analyst`.", CancellationToken.None);
+            await output.WriteLineAsync(
+                "There are no named tokens. Create one with `demofl token create NAME --role analyst`.",
+                CancellationToken.None
+            );
         }
         else
         {

@@ -19,11 +19,7 @@ internal sealed class LogPanels(NodeHost host)
         );
 
     public Panel Transmissions() =>
-        Read(
-            "Answers sent, by job",
-            "The node log has the size and the form of each answer, but not its content.",
-            AnswersByJob
-        );
+        Read("Answers sent, by job", "The node log has the size and the form of each answer, but not its content.", AnswersByJob);
 
     /// <summary>A run's answers may be in later files than the line that describes its job.</summary>
     private IEnumerable<PanelEntry> AnswersByJob()

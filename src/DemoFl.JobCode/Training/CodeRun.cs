@@ -2,8 +2,8 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Trainers;
-using DemoFl.Wire;
 using DemoFl.V1;
+using DemoFl.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.JobCode;

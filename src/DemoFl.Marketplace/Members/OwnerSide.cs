@@ -62,7 +62,9 @@ internal sealed class OwnerSide : IDisposable
         using var scope = _deciding.EnterScope();
         if (replaced is not null && replaced != _tables[table].Rules.Version)
         {
-            throw new InvalidDataException("Somebody has changed these rules since you opened them. Read them, and save again to replace them.");
+            throw new InvalidDataException(
+                "Somebody has changed these rules since you opened them. Read them, and save again to replace them."
+            );
         }
 
         var changed = _tables[table] with { Rules = rules };

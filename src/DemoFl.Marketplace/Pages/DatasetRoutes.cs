@@ -88,7 +88,10 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
             .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
         ];
         var published = table is null ? null : ViewOfMember.Of(table.Shown(), member);
-        MappedField[] fields = [.. dataset.Sources.Select(read => new MappedField(read.Field.Name, read.Heading, read.Field.IsNumeric, read.Field.Levels))];
+        MappedField[] fields =
+        [
+            .. dataset.Sources.Select(read => new MappedField(read.Field.Name, read.Heading, read.Field.IsNumeric, read.Field.Levels)),
+        ];
         return new PreviewView(columns, chosen, rows, dataset.Problems, notes, check.Mapping.ToJson(), published, dataset.Headings, fields);
     }
 

@@ -2,8 +2,8 @@ using DemoFl.Coordinator;
 using DemoFl.Coordinator.Events;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
-using DemoFl.Wire;
 using DemoFl.V1;
+using DemoFl.Wire;
 
 namespace DemoFl.Relay.Jobs;
 

@@ -140,9 +140,10 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     private Task AnswerAsync(HttpContext http, string[] route, Caller? caller, JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
+        job = WithWait(jobs, job, caller);
         if (route is [_])
         {
-            var detail = JobDetails.Of(jobs, WithWait(jobs, job, caller), caller);
+            var detail = JobDetails.Of(jobs, job, caller);
             return WriteAsync(http, detail, ResultsJson.Default.JobDetail);
         }
 
@@ -155,7 +156,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
             }
         }
 
-        if (route is [_, "files", var name] && JobDetails.FilesOf(jobs, WithWait(jobs, job, caller)).Any(file => file.Name == name))
+        if (route is [_, "files", var name] && JobDetails.FilesOf(jobs, job).Any(file => file.Name == name))
         {
             return DownloadAsync(http, caller!, job, folder, name);
         }

@@ -14,7 +14,8 @@ internal static class TwinDatasets
     /// <exception cref="InvalidDataException">A log is damaged.</exception>
     public static Ask? AskFor(IEnumerable<(string Table, string Log)> twins)
     {
-        string[] tables = [.. twins.Where(twin => DisclosureLogFile.Read(twin.Log).Marks is not []).Select(twin => twin.Table)];
+        var used = twins.Where(twin => DisclosureLogFile.Read(twin.Log).Marks is not []);
+        string[] tables = [.. used.Select(twin => twin.Table)];
         if (tables is [])
         {
             return null;

@@ -44,7 +44,7 @@ prediction_type <- function(fit, type) {
     types <- rev(types)
   }
   if (is_text(type) && !is.na(pmatch(type, c("terms", "expected", "survival"))) && is.na(pmatch(type, types))) {
-    lacking <- if (startsWith(type, "t")) "the means of the sites' rows" else "a baseline hazard, which stays at each site (see ?survfit.demofl_result)"
+    lacking <- if (startsWith(type, "t")) "the means of the sites' rows" else "the sites' baseline hazards (see ?survfit.demofl_result)"
     fail("type = \"", type, "\" needs ", lacking, ". Use ", paste(dQuote(types, FALSE), collapse = " or "), ".")
   }
   if (is.null(type)) types[1] else one_of(type, types, "type")

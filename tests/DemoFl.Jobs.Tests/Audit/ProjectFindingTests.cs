@@ -92,7 +92,15 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
     [Fact]
     public async Task Ask_OnlySomeOfTheApprovedPersons_AsksAgain()
     {
-        var project = ProjectWith((site, row) => (site, row) switch { (0, < 2) => "ab", (0, < 9) => "a", _ => "" });
+        var project = ProjectWith(
+            (site, row) =>
+                (site, row) switch
+                {
+                    (0, < 2) => "ab",
+                    (0, < 9) => "a",
+                    _ => "",
+                }
+        );
         await project.AskAsync(Overall);
         await project.AskAsync(ByA);
 

@@ -57,7 +57,8 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
                 truth < result.Column("coefficients", "low")[term] || truth > result.Column("coefficients", "high")[term]
             );
             double coverage = 1 - ((double)misses.Count() / studies);
-            string line = $"{task}, term {term + 1}: bias {mean - truth:0.0000}, simulation error {error:0.0000}, coverage {coverage:0.000}";
+            string line =
+                $"{task}, term {term + 1}: bias {mean - truth:0.0000}, simulation error {error:0.0000}, coverage {coverage:0.000}";
             output.WriteLine(line);
             bool covers = studies >= 500 ? coverage is >= 0.93 and <= 0.97 : coverage >= 0.7;
             failures.AddRange(Math.Abs(mean - truth) <= 3 * error && covers ? [] : [line]);
@@ -95,7 +96,16 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     {
         double[] variances = [0.04, 0.05, 0.045, 0.06];
 
-        var pool = new RubinPool([[1.2], [1.5], [0.9], [1.4]], variances.Select(variance => CreateMatrix.Dense(1, 1, variance)), 50);
+        var pool = new RubinPool(
+            [
+                [1.2],
+                [1.5],
+                [0.9],
+                [1.4],
+            ],
+            variances.Select(variance => CreateMatrix.Dense(1, 1, variance)),
+            50
+        );
 
         Assert.Equal(1.25, pool.Estimates[0], 1e-10);
         Assert.Equal(0.13625, pool.Covariance[0][0], 1e-10);

@@ -52,8 +52,10 @@ public sealed class PaperAuditTests : InMemoryFolderTests
     [InlineData("log-binomial")]
     [InlineData("quasipoisson")]
     public Task Ask_AFamilyWithAndWithoutOnePatient_WaitsForAnOwner(string family) =>
-        RequireOwnerAsync($"regression | formula=died ~ 1 | family={family}", $"regression | formula=died ~ 1 | family={family} | complete=gap", (one, other) =>
-            Math.Abs(EventsOf(one) - EventsOf(other)) > 0.5
+        RequireOwnerAsync(
+            $"regression | formula=died ~ 1 | family={family}",
+            $"regression | formula=died ~ 1 | family={family} | complete=gap",
+            (one, other) => Math.Abs(EventsOf(one) - EventsOf(other)) > 0.5
         );
 
     /// <summary>An estimate on the day before and on her day would differ only if she has died.</summary>
@@ -81,7 +83,9 @@ public sealed class PaperAuditTests : InMemoryFolderTests
         double[] events = result.Column("survival", "events");
         double[] censored = result.Column("survival", "censored");
         int[] counted = [.. Enumerable.Range(0, atRisk.Length).Where(step => !double.IsNaN(atRisk[step]))];
-        var entries = counted.Zip(counted.Skip(1), (from, to) => atRisk[to] - atRisk[from] + censored[to] + events[(from + 1)..(to + 1)].Sum());
+        var entries = counted.Zip(counted.Skip(1), (from, to) =>
+            atRisk[to] - atRisk[from] + censored[to] + events[(from + 1)..(to + 1)].Sum()
+        );
         Assert.InRange(counted.Length, 4, atRisk.Length - 2);
         Assert.All(entries, count => Assert.True(count is 0 or >= 10, $"{count} rows have entered"));
     }
@@ -104,7 +108,8 @@ public sealed class PaperAuditTests : InMemoryFolderTests
         Assert.Equal([0.26, 0.52, 0.78], HazardsIn(result), (truth, solved) => Math.Abs(truth - solved) < 0.1);
     }
 
-    private static double EventsOf(TaskResult result) => (long)result.Details["rows"]! * Math.Exp(result.Column("coefficients", "coefficient")[0]);
+    private static double EventsOf(TaskResult result) =>
+        (long)result.Details["rows"]! * Math.Exp(result.Column("coefficients", "coefficient")[0]);
 
     /// <summary>Solves three risks for three hazards, by Newton's method.</summary>
     private static double[] HazardsIn(TaskResult result)

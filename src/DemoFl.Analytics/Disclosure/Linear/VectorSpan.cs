@@ -49,7 +49,7 @@ internal sealed class VectorSpan
         double[][] lower = [.. _products.Values];
         return Array.ConvertAll(places, RowOf);
 
-        double[] RowOf(int i) => Array.ConvertAll(places, j => lower[Math.Max(i, j)][Math.Min(i, j)]);
+        double[] RowOf(int i) => Array.ConvertAll(places, j => i > j ? lower[i][j] : lower[j][i]);
     }
 
     /// <summary>The persons whom some of the vectors may isolate. The sum of a person's rows' leverages bounds their own.</summary>

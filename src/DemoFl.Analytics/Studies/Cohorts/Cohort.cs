@@ -37,7 +37,10 @@ internal sealed class Cohort
                 + "use the task survival with hazard-ratio, or a regression without strata";
         }
 
-        var ofVariables = Required.Concat(analysis.Variables).Concat(analysis.Imputation?.Columns ?? []).SelectMany(variable => variable.Fields);
+        var ofVariables = Required
+            .Concat(analysis.Variables)
+            .Concat(analysis.Imputation?.Columns ?? [])
+            .SelectMany(variable => variable.Fields);
         Fields = [.. ofVariables.Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
         {

@@ -44,7 +44,9 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
     public static async Task<ChainDesign> OfAsync(Study study, Imputation imputation)
     {
         var inputs = imputation.Inputs;
-        double[] sums = await study.Sums.SumAsync(SumsOfInput * inputs.Length, rows => [.. inputs.SelectMany(input => SumsOf(rows, input))]);
+        double[] sums = await study.Sums.SumAsync(SumsOfInput * inputs.Length, rows =>
+            [.. inputs.SelectMany(input => SumsOf(rows, input))]
+        );
         InputSummary[] summaries = [.. sums.Chunk(SumsOfInput).Select(SummaryOf)];
         int[] incomplete = [.. Enumerable.Range(0, inputs.Length).Where(input => summaries[input].Rows < study.Counts.Rows)];
         ChainFeature[] categories = [.. inputs.SelectMany((input, index) => CategoriesOf(index, input.Levels))];
@@ -58,14 +60,23 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
         Array.ForEach(design.Targets, target => design.RequireValues(study, target));
         return design;
 
-        ChainFeature[] Frequent(int target) => [.. categories.Where((_, i) => verdicts[(target * categories.Length) + i] == 1)];
+        ChainFeature[] Frequent(int target)
+        {
+            int first = target * categories.Length;
+            return [.. categories.Where((_, i) => verdicts[first + i] == 1)];
+        }
 
         IEnumerable<long> CountCategories(StudyRows rows)
         {
             double[][] values = Array.ConvertAll(inputs, input => input.ValuesAt(rows));
-            return incomplete.SelectMany(_ => categories, (target, category) =>
-                (long)rows.CountUnits(row => values[category.Input][row] == category.Level && !double.IsNaN(values[target][row]), study.MinRows)
-            );
+            foreach (int target in incomplete)
+            {
+                foreach (var category in categories)
+                {
+                    double[] levels = values[category.Input];
+                    yield return rows.CountUnits(row => levels[row] == category.Level && !double.IsNaN(values[target][row]), study.MinRows);
+                }
+            }
         }
 
         // A category with few of the target's values would have a coefficient that shows them. It counts as the reference.
@@ -74,7 +85,8 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
             var byInput = frequent.ToLookup(category => category.Input);
             var others = Enumerable.Range(0, inputs.Length).Where(input => input != target);
             var predictors = others.SelectMany(input => inputs[input].Levels > 0 ? byInput[input].Skip(1) : [new(input, Level: null)]);
-            return new ChainTarget(target, [.. byInput[target].Select(category => category.Level!.Value)], [.. predictors]);
+            var levels = byInput[target].Select(category => category.Level!.Value);
+            return new ChainTarget(target, [.. levels], [.. predictors]);
         }
     }
 
@@ -105,8 +117,10 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
         string? problem = summary switch
         {
             _ when summary.Sites < Math.Min(2, study.State.Parties.Length) => "fewer than two sites have values of it",
-            _ when summary.Rows < needed => $"its {summary.Rows:N0} values are too few for a model of {target.Predictors.Length} predictors",
-            _ when input.Levels > 0 && target.Categories.Length < 2 => $"it lacks two categories with enough rows ({study.SmallCells.Minimum})",
+            _ when summary.Rows < needed =>
+                $"its {summary.Rows:N0} values are too few for a model of {target.Predictors.Length} predictors",
+            _ when input.Levels > 0 && target.Categories.Length < 2 =>
+                $"it lacks two categories with enough rows ({study.SmallCells.Minimum})",
             _ => null,
         };
         if (problem is not null)

@@ -26,7 +26,9 @@ internal sealed class ChainPass
         _isFitted = Array.ConvertAll(observed, value => IsFitted(value) ? 1.0 : 0);
         _outcomes = target.IsLinear
             ? [Array.ConvertAll(observed, value => double.IsNaN(value) ? 0 : value)]
-            : Array.ConvertAll(target.Categories[1..], level => Array.ConvertAll(observed, value => value == level ? 1.0 : 0));
+            : Array.ConvertAll(target.Categories[1..], IndicatorOf);
+
+        double[] IndicatorOf(int level) => Array.ConvertAll(observed, value => value == level ? 1.0 : 0);
 
         bool IsFitted(double value) => !double.IsNaN(value) && (target.IsLinear || target.Categories.Contains((int)value));
     }
@@ -60,7 +62,8 @@ internal sealed class ChainPass
     public (Vector<double> Score, Matrix<double> Information, double Squares) At(double[][] equations)
     {
         int rows = _isFitted.Length;
-        var pairs = Enumerable.Range(0, equations.Length).SelectMany(one => Enumerable.Range(0, one + 1), (one, other) => (one, other));
+        var indices = Enumerable.Range(0, equations.Length);
+        var pairs = indices.SelectMany(one => Enumerable.Range(0, one + 1), (one, other) => (one, other));
         var products = pairs.ToDictionary(pair => pair, _ => new BlockProducts(_columns, rows));
         double[][] fitted = BlockProducts.Matrix(equations.Length, RowMatrix.Block);
         double[] weights = new double[RowMatrix.Block];

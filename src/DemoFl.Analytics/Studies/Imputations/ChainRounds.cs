@@ -99,7 +99,8 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
         var summary = design.Summaries[model.Input];
         var before = _steps.FindLast(step => step.Target == target);
         var parts = sums[1..].Chunk(LikelihoodSums.LengthOf(model.Width));
-        Posterior[] fits = [.. parts.Select((own, i) => new Posterior(before?.CoefficientsOf(i, model.Width), model.Width, own))];
+        int width = model.Width;
+        Posterior[] fits = [.. parts.Select((own, i) => new Posterior(before?.CoefficientsOf(i, width), width, own))];
         bool isDraw = model.IsLinear || isLast || Array.TrueForAll(fits, fit => fit.Decrement + fit.OwnPart < SmallDecrement);
 
         // The sites' intercepts were last drawn too, so their mean square estimates their variance. It is rounded to hide each of them.

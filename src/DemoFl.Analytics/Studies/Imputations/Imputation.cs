@@ -17,7 +17,10 @@ internal sealed class Imputation
         Imputed = [.. model.Formula.Variables, .. model.Propensity?.Model.Formula.Variables ?? []];
         RowExpression[] complete = [.. model.Variables.Except(model.Formula.Variables), .. model.Propensity?.Model.Events ?? []];
         var listed = question.Impute is { } list ? model.ListOf(list) : [];
-        var fields = Imputed.Concat(listed).SelectMany(variable => variable.Fields).Except(complete.SelectMany(variable => variable.Fields));
+        var fields = Imputed
+            .Concat(listed)
+            .SelectMany(variable => variable.Fields)
+            .Except(complete.SelectMany(variable => variable.Fields));
         string?[] texts = [question.Impute, question.Formula, question.Derive, question.Propensity];
         Syntax[] uses = [.. texts.OfType<string>().SelectMany(ExpressionParser.ItemsOrNone).SelectMany(item => item.Descendants)];
         Columns = [.. fields.Order().Select(field => model.Scope.Bind(model.Schema.Fields[field].Name))];

@@ -101,7 +101,13 @@ internal sealed record ImputationInput(string Name, string Key, int Levels, Func
         return Of(factor) with { Name = column.Name, Column = column, ToColumn = level => values[(int)level] };
     }
 
-    private static ImputationInput Scaled(ImputationInput plain, string scale, double shift, Func<double, double> to, Func<double, double> back)
+    private static ImputationInput Scaled(
+        ImputationInput plain,
+        string scale,
+        double shift,
+        Func<double, double> to,
+        Func<double, double> back
+    )
     {
         string name = $"{scale}({plain.Name}{(shift == 0 ? "" : $" + {shift}")})";
         return plain with

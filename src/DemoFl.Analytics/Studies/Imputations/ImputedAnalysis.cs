@@ -54,7 +54,9 @@ internal static class ImputedAnalysis
             Methods = [method, .. first.Methods, "The fits were pooled by Rubin's rules"],
             Remarks = [.. first.Remarks, $"{method}.", .. RemarksOn(first, design)],
         };
-        string[] events = study.Analysis.Survival is null ? [] : [$"{first.Events:N0} events. Stratified by {study.Analysis.Strata!.Name}."];
+        string[] events = study.Analysis.Survival is null
+            ? []
+            : [$"{first.Events:N0} events. Stratified by {study.Analysis.Strata!.Name}."];
         var findings = pooled.ToFindings(first.Title, DetailsOf(all), events);
         var information = InformationOf(pool, names);
         var imputed = ImputedOf(design, study.Counts.Rows);
@@ -97,8 +99,11 @@ internal static class ImputedAnalysis
     {
         var formula = model.Formula;
         var imputed = design.Targets.Select(target => design.Imputation.Columns[target.Input].Fields.Min).ToHashSet();
-        var interacting = formula.Terms.Where(term => term.Length > 1).SelectMany(term => term).Select(index => formula.Variables[index]);
-        var flexible = formula.Variables.Where(variable => formula.Splines.ContainsKey(variable.Key) || formula.TimeVarying.Contains(variable.Key));
+        var interactions = formula.Terms.Where(term => term.Length > 1);
+        var interacting = interactions.SelectMany(term => term, (_, index) => formula.Variables[index]);
+        var flexible = formula.Variables.Where(variable =>
+            formula.Splines.ContainsKey(variable.Key) || formula.TimeVarying.Contains(variable.Key)
+        );
         if (interacting.Concat(flexible).Any(variable => imputed.Overlaps(variable.Fields)))
         {
             yield return "The imputation models have only linear main effects, so an imputed column's interactions, splines and effects "
@@ -114,7 +119,12 @@ internal static class ImputedAnalysis
 
     private static ResultTable ImputedOf(ChainDesign design, long rows)
     {
-        return new ResultTable("imputed", "Imputed values", ["column", "imputed", "sites with values"], Array.ConvertAll(design.Targets, RowOf));
+        return new ResultTable(
+            "imputed",
+            "Imputed values",
+            ["column", "imputed", "sites with values"],
+            Array.ConvertAll(design.Targets, RowOf)
+        );
 
         object?[] RowOf(ChainTarget target)
         {

@@ -74,12 +74,26 @@ internal sealed class RubinPool
         var estimates = CreateVector.Dense(Array.ConvertAll(indices, i => Estimates[i]));
         double increase = (PartOf(_between) * inverse).Trace() / k;
         double statistic = estimates * inverse * estimates / (k * (1 + increase));
-        double t = k * (_count - 1);
-        double ofImputations = t > 4 ? 4 + ((t - 4) * Math.Pow(1 + ((1 - (2 / t)) / increase), 2)) : t * FactorFor(k) * Math.Pow(1 + (1 / increase), 2) / 2;
-        double freedom = k == 1 ? FreedomOf(indices[0]) : Math.Min(ofImputations, _completeFreedom);
+        double freedom = k == 1 ? FreedomOf(indices[0]) : Math.Min(JointFreedom(k, increase), _completeFreedom);
         var test = Inference.OfSquares(term, 1 / (1 + (k * statistic / freedom)), k, freedom);
         return [term, statistic, (double)k, freedom, test.P];
 
-        Matrix<double> PartOf(Matrix<double> whole) => CreateMatrix.Dense(k, k, (i, j) => whole[indices[i], indices[j]]);
+        Matrix<double> PartOf(Matrix<double> whole)
+        {
+            return CreateMatrix.Dense(k, k, (i, j) => whole[indices[i], indices[j]]);
+        }
+    }
+
+    /// <summary>The degrees of freedom of Li, Raghunathan and Rubin (1991), from the relative increase in variance.</summary>
+    private double JointFreedom(int k, double increase)
+    {
+        double t = k * (_count - 1);
+        if (t <= 4)
+        {
+            return t * FactorFor(k) * Math.Pow(1 + (1 / increase), 2) / 2;
+        }
+
+        double inflation = 1 + ((1 - (2 / t)) / increase);
+        return 4 + ((t - 4) * inflation * inflation);
     }
 }

@@ -8,7 +8,12 @@ internal static class SharedRounds
     /// <param name="rowsOf">A site's rows in each.</param>
     /// <param name="runAsync">The procedure.</param>
     /// <exception cref="StudyRefusal">One of them is refused.</exception>
-    public static async Task<T[]> RunAsync<T>(Study study, Study[] branches, Func<StudyRows, StudyRows[]> rowsOf, Func<Study, Task<T>> runAsync)
+    public static async Task<T[]> RunAsync<T>(
+        Study study,
+        Study[] branches,
+        Func<StudyRows, StudyRows[]> rowsOf,
+        Func<Study, Task<T>> runAsync
+    )
     {
         Task<T>[] runs = [.. branches.Select(runAsync)];
         while (!Array.Exists(runs, run => run.IsFaulted) && Waiting(branches, study.Sums.MaxWords) is [_, ..] waiting)
@@ -60,7 +65,10 @@ internal static class SharedRounds
 
         public override bool Fits(double[] stored) => true;
 
-        public override long[] Answer(StudyRows rows) => [.. Parts.SelectMany((part, index) => part.Answer(RowsOf(rows, index)))];
+        public override long[] Answer(StudyRows rows)
+        {
+            return [.. Parts.SelectMany((part, index) => part.Answer(RowsOf(rows, index)))];
+        }
 
         /// <summary>In the form of <see cref="ReducedRound.ListsIn"/>.</summary>
         public override double[] Decode(long[] sum)

@@ -34,7 +34,10 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
         if (Formula.Groups.Random is not null && !_variant.IsPlain)
         {
-            throw new ExpressionException(question.Formula!, $"the family {_variant.Name} takes no random intercept; use cluster() instead");
+            throw new ExpressionException(
+                question.Formula!,
+                $"the family {_variant.Name} takes no random intercept; use cluster() instead"
+            );
         }
 
         if (_trials is not null && _family != RegressionFamily.Binomial)
@@ -151,7 +154,12 @@ internal sealed class GlmAnalysis : ModelAnalysis
         model = model with { Family = _variant.Name, Outcome = outcome, Events = events };
         double constant = -2 * (shape?.SaturatedLogLikelihood ?? saturatedLogLikelihood);
         double? pearson = _variant == GlmVariant.QuasiPoisson ? await PearsonAsync(model) : null;
-        return new GlmFit(model, _variant, strata, constant) { Link = link, Shape = shape, Pearson = pearson };
+        return new GlmFit(model, _variant, strata, constant)
+        {
+            Link = link,
+            Shape = shape,
+            Pearson = pearson,
+        };
 
         async Task<FittedModel> FitWithLinkAsync()
         {
@@ -341,7 +349,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
         double[] sum = await model.Study.Sums.SumAsync(1, rows =>
         {
             var own = Predicted(model.Study, rows, model.Outcome, model.Fit, link: null);
-            var squares = own.Offsets!.Select(Math.Exp).Zip(own.Outcome, (mean, count) => Math.Pow(count - mean, 2) / mean);
+            var means = own.Offsets!.Select(Math.Exp);
+            var squares = means.Zip(own.Outcome, (mean, count) => Math.Pow(count - mean, 2) / mean);
             return [ColumnMath.Dot([.. squares], own.Weights)];
         });
         return sum[0];

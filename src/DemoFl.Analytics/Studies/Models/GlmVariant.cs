@@ -16,7 +16,11 @@ internal sealed record GlmVariant(string Name, RegressionFamily Family, string T
     public static readonly GlmVariant Poisson = new("poisson", RegressionFamily.Poisson, "Poisson regression", "rate ratio");
     public static readonly GlmVariant LogBinomial = new("log-binomial", RegressionFamily.Binomial, "Log-binomial regression", RiskRatio);
     public static readonly GlmVariant QuasiPoisson = Poisson with { Name = "quasipoisson", Title = "Quasi-Poisson regression" };
-    public static readonly GlmVariant NegativeBinomial = Poisson with { Name = "negative-binomial", Title = "Negative binomial regression" };
+    public static readonly GlmVariant NegativeBinomial = Poisson with
+    {
+        Name = "negative-binomial",
+        Title = "Negative binomial regression",
+    };
 
     public static readonly GlmVariant[] All = [Gaussian, Binomial, Poisson, LogBinomial, QuasiPoisson, NegativeBinomial];
 

@@ -113,7 +113,8 @@ internal abstract class ModelAnalysis : Analysis
     protected virtual bool IsRobust => Question.Robust || Propensity is not null || Formula.Groups.Cluster is not null;
 
     /// <summary>Whether terms are tested by refitting. Correlated rows, estimated weights and imputations need Wald tests.</summary>
-    protected virtual bool HasLikelihoodTests => Propensity is null && Imputation is null && Formula.Groups is { Random: null, Cluster: null };
+    protected virtual bool HasLikelihoodTests =>
+        Propensity is null && Imputation is null && Formula.Groups is { Random: null, Cluster: null };
 
     /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
     protected virtual bool AdjustsForClusters => true;

@@ -260,7 +260,8 @@ internal sealed class ModelFormula
 
     private BigInteger TimeVaryingTerm(Syntax variable)
     {
-        if (Expand(variable) is not [{ IsPowerOfTwo: true } term] || _named.GetAt((int)BigInteger.Log2(term)).Value is not { } named)
+        var terms = Expand(variable);
+        if (terms is not [{ IsPowerOfTwo: true } term] || _named.GetAt((int)BigInteger.Log2(term)).Value is not { } named)
         {
             throw variable.Error("tt() takes one variable, as in tt(arm)");
         }

@@ -84,7 +84,8 @@ internal sealed record NegativeBinomialShape(double Theta, double Error, double 
             sum += 1 / (x * x);
         }
 
-        double series = Polynomial.Evaluate(1 / (x * x), 1, 1.0 / 6, -1.0 / 30, 1.0 / 42, -1.0 / 30);
-        return sum + (series / x) + (0.5 / (x * x));
+        double inverseSquare = 1 / (x * x);
+        double series = Polynomial.Evaluate(inverseSquare, 1, 1.0 / 6, -1.0 / 30, 1.0 / 42, -1.0 / 30);
+        return sum + (series / x) + (inverseSquare / 2);
     }
 }

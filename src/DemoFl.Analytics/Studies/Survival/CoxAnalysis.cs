@@ -72,7 +72,12 @@ internal sealed class CoxAnalysis : ModelAnalysis
     {
         get
         {
-            RowExpression[][] ofPeriods = _periods is null ? [] : [[_periods.Period, _outcome.Event]];
+            RowExpression[][] ofPeriods = _periods is null
+                ? []
+                :
+                [
+                    [_periods.Period, _outcome.Event],
+                ];
             var further = _competing.Chunk(1).Concat(ofPeriods).Select(term => new Products([term], [.. Variables]));
             return base.Weights.Concat(further);
         }
@@ -141,7 +146,11 @@ internal sealed class CoxAnalysis : ModelAnalysis
             string weighting =
                 $"Rows stayed at risk after a competing event ({causes}), weighted by the probability of remaining uncensored at their "
                 + $"{Strata.Name}";
-            model = model with { Methods = [.. model.Methods, weighting], Remarks = [.. model.Remarks, $"{weighting}. Errors are robust."] };
+            model = model with
+            {
+                Methods = [.. model.Methods, weighting],
+                Remarks = [.. model.Remarks, $"{weighting}. Errors are robust."],
+            };
         }
 
         model = model with
@@ -256,7 +265,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var model = await FitAsync(study, design, intercept: 0, withTests, SumsAtSite);
         return model with { Outcome = outcome.Event, Events = events };
 
-        LikelihoodSums SumsAtSite(StudyRows rows, NewtonFit fit, bool ofResiduals) => SiteSums(study, rows, (design, outcome), fit, ofResiduals);
+        LikelihoodSums SumsAtSite(StudyRows rows, NewtonFit fit, bool ofResiduals) =>
+            SiteSums(study, rows, (design, outcome), fit, ofResiduals);
     }
 
     protected override Func<StudyRows, int[], bool> InformativeStrata(Study study)

@@ -85,8 +85,15 @@ internal sealed class EfronLikelihood(RiskSets sets, double[] weights, double[] 
             double[] u = new double[ties.Length];
             double[] v = new double[ties.Length];
             FillMeans(column, MomentsOf(column), ties, firstSet: 0, u, v);
-            var sums = ties.Select((tie, set) => (tie.QQ * u[set]) - (tie.QQF * v[set]) + (tie.Q * _centres[column]));
-            return [.. sums.Zip(ties, (sum, tie) => tie.Weight / tie.Risk * sum)];
+            double[] slopes = new double[ties.Length];
+            for (int set = 0; set < ties.Length; set++)
+            {
+                var tie = ties[set];
+                double sum = (tie.QQ * u[set]) - (tie.QQF * v[set]) + (tie.Q * _centres[column]);
+                slopes[set] = tie.Weight / tie.Risk * sum;
+            }
+
+            return slopes;
         }
     }
 

@@ -89,8 +89,8 @@ internal sealed class FollowUpPeriods
             int width = columns.Length / Labels.Length;
             if (indices.Length == columns.Length)
             {
-                (int Later, int First)[] pairs = [.. indices.Skip(width).Select((later, i) => (later, indices[i % width]))];
-                tests.Add(DifferenceTest(term, model, pairs).Cells);
+                var pairs = indices.Skip(width).Select((later, i) => (later, indices[i % width]));
+                tests.Add(DifferenceTest(term, model, [.. pairs]).Cells);
             }
         }
 
@@ -101,8 +101,9 @@ internal sealed class FollowUpPeriods
     {
         double[] differences = DifferencesIn(model.Estimates);
         double[][] halves = Array.ConvertAll(model.Covariance, DifferencesIn);
-        double[][] covariance = [.. pairs.Select((_, i) => DifferencesIn(Array.ConvertAll(halves, half => half[i])))];
-        return FittedModel.QuadraticTest(term, differences, covariance, [.. Enumerable.Range(0, pairs.Length)]);
+        int[] all = [.. Enumerable.Range(0, pairs.Length)];
+        double[][] covariance = Array.ConvertAll(all, i => DifferencesIn(Array.ConvertAll(halves, half => half[i])));
+        return FittedModel.QuadraticTest(term, differences, covariance, all);
 
         double[] DifferencesIn(double[] values) => Array.ConvertAll(pairs, pair => values[pair.Later] - values[pair.First]);
     }

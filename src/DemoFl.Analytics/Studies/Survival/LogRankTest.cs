@@ -54,12 +54,18 @@ internal static class LogRankTest
         foreach (var (stratum, sets) in outcome.RiskSetsOf(rows, strata))
         {
             double[] groups = stratum is null ? rows[by] : ColumnMath.Gather(rows[by], stratum);
-            double[][] members = [.. by.Levels.Select((_, level) => Array.ConvertAll(groups, group => group == level ? 1.0 : 0))];
+            double[][] members = new double[by.Levels.Length][];
+            for (int level = 0; level < members.Length; level++)
+            {
+                members[level] = Array.ConvertAll(groups, group => group == level ? 1.0 : 0);
+            }
+
             double[][] atRisk = Array.ConvertAll(members, sets.TotalsOf);
             for (int set = 0; set < sets.Count; set++)
             {
                 var (first, end) = sets.Joining(set);
-                double[] events = Array.ConvertAll(members, own => ColumnMath.Dot(sets.Events.AsSpan(first..end), own.AsSpan(first..end)));
+                var joining = first..end;
+                double[] events = Array.ConvertAll(members, own => ColumnMath.Dot(sets.Events.AsSpan(joining), own.AsSpan(joining)));
                 AddTime(sums, events, Array.ConvertAll(atRisk, own => own[set]));
             }
         }

@@ -79,5 +79,9 @@ internal sealed class SubdistributionSets : IRiskMembership
     private double UncensoredAt(int set) => _uncensored[_sets.Joining(set).End - 1];
 
     /// <summary>The rows that join a set. After the last set, they are those that leave before all events.</summary>
-    private Range RowsOf(int set) => set < _sets.Count ? _sets.Joining(set).First.._sets.Joining(set).End : _sets.Joining(set - 1).End..;
+    private Range RowsOf(int set)
+    {
+        var (first, end) = _sets.Joining(Math.Min(set, _sets.Count - 1));
+        return set < _sets.Count ? first..end : end..;
+    }
 }

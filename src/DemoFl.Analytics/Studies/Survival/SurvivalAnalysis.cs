@@ -76,8 +76,9 @@ internal sealed class SurvivalAnalysis : Analysis
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
     /// <summary>Separate sets, since no pooled test covers the groups and the events together.</summary>
-    public override IEnumerable<Products> Weights =>
-        Causes.Concat(TestStrata.Factors).Chunk(1).Prepend(_by).Concat(Overlaps).Select(term => new Products([term], [.. Variables]));
+    public override IEnumerable<Products> Weights => CountedTerms.Select(term => new Products([term], [.. Variables]));
+
+    private IEnumerable<RowExpression[]> CountedTerms => [_by, .. Causes.Concat(TestStrata.Factors).Chunk(1), .. Overlaps];
 
     private IEnumerable<RowExpression> Causes => _competing.Prepend(_outcome.Event);
 

@@ -41,7 +41,11 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             [
                 $"Survival was estimated by the Kaplan-Meier method{(HasExactValues ? "" : " on grouped times")}, "
                     + $"with {(outcome.Start is null ? "" : "delayed entry and ")}log-log confidence intervals"
-                    + (test is null or { Statistic: double.NaN } ? "" : $", and compared by a log-rank test {LogRankTest.StratificationOf(study)}"),
+                    + (
+                        test is null or { Statistic: double.NaN }
+                            ? ""
+                            : $", and compared by a log-rank test {LogRankTest.StratificationOf(study)}"
+                    ),
                 .. PoolingMethod,
             ],
             Shown = [printedGroups, printedTimes],

@@ -175,9 +175,12 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         (int[]?, RiskSets) SetsOf(int[]? stratum)
         {
             double[] Part(double[] values) => PartOf(values, stratum);
-            return competing is null
-                ? (stratum, new RiskSets(Part(times), Part(events), starts is null ? null : Part(starts)))
-                : (stratum, new RiskSets(Part(times), Part(events), Part(competing), Part(rows[Others!.Value.Any])));
+            if (competing is not null)
+            {
+                return (stratum, new RiskSets(Part(times), Part(events), Part(competing), Part(rows[Others!.Value.Any])));
+            }
+
+            return (stratum, new RiskSets(Part(times), Part(events), starts is null ? null : Part(starts)));
         }
     }
 

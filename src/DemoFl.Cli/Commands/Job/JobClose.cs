@@ -41,7 +41,10 @@ internal sealed class JobClose
             job.State == JobState.Succeeded
                 ? $"Job {job.Number} is closed."
                 : $"Job {job.Number} was over already: {TextTable.Printable(job.Reason).TrimEnd('.')}.";
-        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(_json) ? JobText.JsonOf(job) : text, CancellationToken.None);
+        await parsed.InvocationConfiguration.Output.WriteLineAsync(
+            parsed.GetValue(_json) ? JobText.JsonOf(job) : text,
+            CancellationToken.None
+        );
         return ExitCode.Success;
     }
 }

@@ -23,7 +23,8 @@ internal sealed class JobDelete
     {
         var job = await _server.Connect(parsed, cancellation).DeleteAsync(parsed.GetValue(_number));
         await parsed.InvocationConfiguration.Output.WriteLineAsync(
-            parsed.GetValue(_json) ? JobText.JsonOf(job) : $"Job {job.Number} is deleted.", CancellationToken.None
+            parsed.GetValue(_json) ? JobText.JsonOf(job) : $"Job {job.Number} is deleted.",
+            CancellationToken.None
         );
         return ExitCode.Success;
     }

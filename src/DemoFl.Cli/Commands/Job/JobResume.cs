@@ -33,7 +33,8 @@ internal sealed class JobResume
         if (job.RoundsCommitted > 0 && !parsed.GetValue(_json) && !parsed.GetValue(_wait))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
-                "Its results are withdrawn until it ends or is stopped, and are then those of its last committed round.", CancellationToken.None
+                "Its results are withdrawn until it ends or is stopped, and are then those of its last committed round.",
+                CancellationToken.None
             );
         }
 

@@ -129,7 +129,8 @@ internal sealed class KitIssue
         if (published is [] && !parsed.GetValue(_json))
         {
             await parsed.InvocationConfiguration.Output.WriteLineAsync(
-                "No server has sent its roster, so this compares with the folder's.", CancellationToken.None
+                "No server has sent its roster, so this compares with the folder's.",
+                CancellationToken.None
             );
         }
 

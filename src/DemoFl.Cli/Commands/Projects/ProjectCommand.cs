@@ -108,7 +108,10 @@ internal sealed class ProjectCommand
         bool isCurrent = earlier?.State is V1.JobState.Waiting or V1.JobState.Running or V1.JobState.Succeeded;
         var job = isCurrent ? earlier! : await ProjectSubmission.ProposeAsync(client, terms);
         var error = parsed.InvocationConfiguration.Error;
-        await error.WriteLineAsync($"The project {terms.Name} is proposed, as job {job.Number}. Its jobs set `project: {terms.Name}`.", CancellationToken.None);
+        await error.WriteLineAsync(
+            $"The project {terms.Name} is proposed, as job {job.Number}. Its jobs set `project: {terms.Name}`.",
+            CancellationToken.None
+        );
         if (waits)
         {
             job = await ProjectOutput.WaitAsync(client, job, error);

@@ -37,11 +37,7 @@ internal static class StudyCommands
             "a category's coefficient",
             Text("--formula", "The model as in R, e.g. 'died ~ arm * sex + log(marker)'. Default: the schema's target on --columns."),
             Text("--columns", "Predictor columns, e.g. age,sex. Default: all inputs of the schema."),
-            Text(
-                "--family",
-                "GLM family: gaussian (numbers); binomial or log-binomial (two categories); poisson, quasipoisson or negative-binomial "
-                    + "(counts). Default: by the outcome's type."
-            ),
+            Family(),
             Weights(),
             Robust(),
             Imputations(),
@@ -61,7 +57,11 @@ internal static class StudyCommands
             """,
             "a point of a curve",
             [
-                Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve. A term strata(X) stratifies the test.", isRequired: true),
+                Text(
+                    "--formula",
+                    "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve. A term strata(X) stratifies the test.",
+                    isRequired: true
+                ),
                 Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
                 Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones."),
                 Text("--rmean", "Add the restricted mean survival time up to this time, and its differences between the groups."),
@@ -77,8 +77,18 @@ internal static class StudyCommands
             ]
         );
 
-    public static Command Cox() =>
-        Create(
+    public static Command Cox()
+    {
+        Option[] survival =
+        [
+            Text("--at", "Add standardised risks and their differences at these covariates, e.g. arm or 'arm; age = c(50, 70)'."),
+            Text("--times", "The times of those risks, e.g. 365,1825. Default: a few round ones."),
+            Text("--periods", "The times that divide the periods in which a term such as tt(arm) has effects of its own."),
+            Text("--competing", "Events that preclude EVENT, as columns or conditions. The model is then that of Fine and Gray."),
+            Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log."),
+        ];
+        var formula = Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true);
+        return Create(
             "cox",
             """
             Fit a Cox proportional hazards model, stratified by site and with Efron's method for ties: hazard ratios and tests.
@@ -88,18 +98,9 @@ internal static class StudyCommands
               demofl stats cox --schema schema.json --formula 'Surv(days, died) ~ arm + age + stage'
             """,
             "a category's coefficient",
-            Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true),
-            Weights(),
-            Robust(),
-            Imputations(),
-            Impute(),
-            Text("--at", "Add standardised risks and their differences at these covariates, e.g. arm or 'arm; age = c(50, 70)'."),
-            Text("--times", "The times of those risks, e.g. 365,1825. Default: a few round ones."),
-            Text("--periods", "The times that divide the periods in which a term such as tt(arm) has effects of its own."),
-            Text("--competing", "Events that preclude EVENT, as columns or conditions. The model is then that of Fine and Gray."),
-            Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log."),
-            BySite()
+            [formula, Weights(), Robust(), Imputations(), Impute(), .. survival, BySite()]
         );
+    }
 
     public static Command Validate() =>
         Unweighted(
@@ -131,6 +132,13 @@ internal static class StudyCommands
         );
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of case weights; 0 omits a row.");
+
+    private static Option<string?> Family() =>
+        Text(
+            "--family",
+            "GLM family: gaussian (numbers); binomial or log-binomial (two categories); poisson, quasipoisson or negative-binomial "
+                + "(counts). Default: by the outcome's type."
+        );
 
     private static Option<string?> Imputations() =>
         Text("--imputations", "Impute missing covariates this many times, e.g. 20, and pool the fits. Default: leave such rows out.");

@@ -49,7 +49,10 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
 
         double[][] Reduce(double[] counts, double[] weights)
         {
-            var whole = new WholeCurves(cells, counts[..cells.Count], weights, study.MinRows) { Entries = entries?.In(counts[cells.Count..]) };
+            var whole = new WholeCurves(cells, counts[..cells.Count], weights, study.MinRows)
+            {
+                Entries = entries?.In(counts[cells.Count..]),
+            };
             return whole.AtSteps(steps, ratios, horizon);
         }
     }
@@ -63,7 +66,9 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
         var (steps, logged) = await ChooseAsync(chosen);
         if (steps.Edges is [])
         {
-            throw new StudyRefusal($"there are too few events for a step of a curve, which needs {study.MinRows} on either side; leave at out");
+            throw new StudyRefusal(
+                $"there are too few events for a step of a curve, which needs {study.MinRows} on either side; leave at out"
+            );
         }
 
         int stride = 1 + (steps.Edges.Length / mostOthers);

@@ -98,8 +98,10 @@ internal sealed class PooledGroup
     /// <summary>The first point keeps the number of all rows, which is no number at risk.</summary>
     private static List<SurvivalPoint> WithoutLaterEntries(List<SurvivalPoint> points, Queue<double> later)
     {
-        var steps = points.Skip(1).Select(point => point.IsCounted ? point with { AtRisk = point.AtRisk - (long)later.Dequeue() } : point);
-        return [points[0] with { IsCounted = false }, .. steps];
+        return [points[0] with { IsCounted = false }, .. points.Skip(1).Select(Corrected)];
+
+        SurvivalPoint Corrected(SurvivalPoint point) =>
+            point.IsCounted ? point with { AtRisk = point.AtRisk - (long)later.Dequeue() } : point;
     }
 
     private static double? Known(double value) => value == PooledEstimates.None ? null : value;

@@ -28,7 +28,8 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
             var curve = Entries?[group].Correct(fromStart) ?? fromStart;
             var (from, to) = curve.Median;
             int[] counted = [.. CountedSteps(group, fromStart, steps)];
-            double[] later = Entries is null ? [] : [.. counted.Select(step => Entries[group].After(steps.Edges[step])), 0];
+            var edges = counted.Select(step => steps.Edges[step]);
+            double[] later = Entries is null ? [] : [.. edges.Select(Entries[group].After), 0];
             lists.Add([fromStart.Points[0].AtRisk + fromStart.Points[0].Exits.Before, curve.TotalWeight, .. later]);
             lists.Add(steps.WithMedian.Contains(group) ? [from ?? PooledEstimates.None, to ?? PooledEstimates.None] : []);
             lists.Add([.. OtherExits(group, steps, counted)]);

@@ -13,7 +13,7 @@ internal sealed class BaselineHazard(RiskSets sets, EfronTie[] ties, double[] we
     /// <summary>Whether any row is followed for that long.</summary>
     public bool Reaches(double time) => IsNotAfter(time, sets.LastTime);
 
-    public double At(double time) => SetsUpTo(time).Sum(set => ties[set].Weight * ties[set].Q / ties[set].Risk);
+    public double At(double time) => SetsUpTo(time).Sum(StepAt);
 
     /// <summary>Minus the derivatives of <see cref="At"/> by the coefficients.</summary>
     public double[] SlopesAt(double time)
@@ -49,5 +49,10 @@ internal sealed class BaselineHazard(RiskSets sets, EfronTie[] ties, double[] we
 
     private static bool IsNotAfter(double time, double other) => time <= other || Rounding.AreEqual(time, other, TiedTimes.Tolerance);
 
-    private IEnumerable<int> SetsUpTo(double time) => Enumerable.Range(0, ties.Length).Where(set => IsNotAfter(sets.TimeOf(set), time));
+    private double StepAt(int set) => ties[set].Weight * ties[set].Q / ties[set].Risk;
+
+    private IEnumerable<int> SetsUpTo(double time)
+    {
+        return Enumerable.Range(0, ties.Length).Where(set => IsNotAfter(sets.TimeOf(set), time));
+    }
 }

@@ -22,15 +22,17 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
     public static (int Setting, int? Less)[] EstimandsOf(CovariateSetting[] settings)
     {
         var indices = Enumerable.Range(0, settings.Length);
-        var compared = indices.Where(i => settings[i].Reference != i).Select(i => (i, (int?)settings[i].Reference));
+        var others = indices.Where(i => settings[i].Reference != i);
+        var compared = others.Select(i => (i, (int?)settings[i].Reference));
         return [.. indices.Select(i => (i, (int?)null)), .. compared];
     }
 
     /// <summary>Pools the estimates of several imputations by Rubin's rules.</summary>
     public static RiskEstimates Pool(RiskEstimates[] all)
     {
-        var byTime = all[0].ByTime.Select((estimates, step) => estimates.Select((_, estimand) => Pooled(step, estimand)).ToArray());
-        return all[0] with { ByTime = [.. byTime] };
+        return all[0] with { ByTime = [.. all[0].ByTime.Select(PooledStep)] };
+
+        RiskEstimate?[] PooledStep(RiskEstimate?[] first, int step) => [.. first.Select((_, estimand) => Pooled(step, estimand))];
 
         RiskEstimate? Pooled(int step, int estimand)
         {
@@ -51,8 +53,8 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
             $"Risks were standardised over all rows{others}, each with the baseline hazard of its {Cox.Strata.Name}, "
             + "and their standard errors came from influence functions";
         var plot = new SurvivalPlot(study, Cox.Survival.Time, by: null, curves, Ticks(curves)) { ShowsAtRisk = false };
-        PlottedCurve[] lines = [.. curves.Select((curve, i) => new PlottedCurve(Settings[i].Label, curve, SeriesStyle.Of(i)))];
-        string figure = IsIncidence ? plot.OfIncidence(cause: null, lines, []) : plot.OfStandardised(lines);
+        var lines = curves.Select((curve, i) => new PlottedCurve(Settings[i].Label, curve, SeriesStyle.Of(i)));
+        string figure = IsIncidence ? plot.OfIncidence(cause: null, [.. lines], []) : plot.OfStandardised([.. lines]);
         return result with
         {
             Tables = [.. result.Tables, risks, differences, steps with { Name = "risk-curves", Title = "Risks at every step" }],
@@ -98,7 +100,8 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
 
     private string[] Unavailable(double time)
     {
-        bool isInside = Times.Where((step, i) => step > time && Array.Exists(ByTime[i], risk => risk is not null)).Any();
+        int last = Array.FindLastIndex(ByTime, risks => Array.Exists(risks, risk => risk is not null));
+        bool isInside = last >= 0 && Times[last] > time;
         return [isInside && Rounding.Search(Times, time, TimeGrid.Error) < 0 ? "inside a step" : "after the curve's end", "", ""];
     }
 
@@ -114,7 +117,9 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
                 var point = risk is null ? null : PointOf(time, risk);
                 double? low = IsIncidence ? point?.Low : 1 - point?.High;
                 double? high = IsIncidence ? point?.High : 1 - point?.Low;
-                string[] cells = risk is null ? Unavailable(time) : [$"{risk.Value:0.000}", $"{risk.Error:0.0000}", $"{low:0.000} to {high:0.000}"];
+                string[] cells = risk is null
+                    ? Unavailable(time)
+                    : [$"{risk.Value:0.000}", $"{risk.Error:0.0000}", $"{low:0.000} to {high:0.000}"];
                 rows.Add([setting.Label, time, risk?.Value, risk?.Error, low, high]);
                 printed.Add([setting.Label, time, .. cells]);
             }
@@ -135,7 +140,9 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
             {
                 object?[] names = [Settings[setting].Label, Settings[less!.Value].Label, time];
                 var c = At(time, index) is { } known ? Coefficient.Of("", known.Value, known.Error, StudentDistribution.Normal) : null;
-                string[] cells = c is null ? Unavailable(time) : [$"{c.Value:0.000}", $"{c.Low:0.000} to {c.High:0.000}", TestResult.TextOf(c.Probability)];
+                string[] cells = c is null
+                    ? Unavailable(time)
+                    : [$"{c.Value:0.000}", $"{c.Low:0.000} to {c.High:0.000}", TestResult.TextOf(c.Probability)];
                 rows.Add([.. names, c?.Value, c?.Error, c?.Low, c?.High, c?.Probability]);
                 printed.Add([.. names, .. cells]);
             }

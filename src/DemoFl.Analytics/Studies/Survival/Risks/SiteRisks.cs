@@ -35,9 +35,12 @@ internal sealed record SiteRisks((int[] Rows, BaselineHazard Baseline)[] Strata,
     /// <summary>One total for each setting.</summary>
     public RiskTotal[] TotalsAt(double time, SetCovariates[] settings)
     {
-        var atTime = Array.ConvertAll(Strata, stratum =>
-            new StratumAtTime(stratum.Rows, stratum.Baseline.At(time), stratum.Baseline.SlopesAt(time), stratum.Baseline.InfluencesAt(time))
-        );
+        var atTime = Array.ConvertAll(Strata, stratum => new StratumAtTime(
+            stratum.Rows,
+            stratum.Baseline.At(time),
+            stratum.Baseline.SlopesAt(time),
+            stratum.Baseline.InfluencesAt(time)
+        ));
         return Array.ConvertAll(settings, setting => TotalOf(setting, atTime));
     }
 

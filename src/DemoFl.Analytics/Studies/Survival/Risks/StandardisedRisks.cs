@@ -43,7 +43,8 @@ internal sealed class StandardisedRisks(CoxAnalysis cox, FittedModel model, Surv
             throw new StudyRefusal("a value in at leaves a term undefined, or is a category without rows; choose other values");
         }
 
-        var byTime = stored.Chunk(2).Select(pair => pair[1] < 0 ? null : new RiskEstimate(pair[0], pair[1])).Chunk(Estimands.Length);
+        var estimates = stored.Chunk(2).Select(pair => pair[1] < 0 ? null : new RiskEstimate(pair[0], pair[1]));
+        var byTime = estimates.Chunk(Estimands.Length);
         return stored.Length == 2 * times.Length * Estimands.Length ? new(cox, times, [.. byTime]) : throw StudyState.Invalid();
     }
 
