@@ -53,6 +53,8 @@ public sealed class CodePageTests(Chromium chromium)
             await steward.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, "code.png"), FullPage = true });
         }
 
+        // Without the code, the node has nothing left to do, and ends with its page.
+        steward.Expected = "ERR_CONNECTION_REFUSED";
         await DenyOnlyTheCodeAsync(steward.Page);
         var request = JsonNode.Parse(await sites.RunAsync("approve"))!["requests"]!.AsArray().Single()!;
         var states = request["sections"]!.AsArray().Select(section => $"{section!["kind"]} {section["state"]}");

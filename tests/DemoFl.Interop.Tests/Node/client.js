@@ -15,6 +15,8 @@ const described = fs.readFileSync(messages);
 const services = grpc.loadPackageDefinition(loader.loadFileDescriptorSetFromBuffer(described, { keepCase: true }));
 const types = protobuf.Root.fromDescriptor(described);
 const credentials = authority ? grpc.credentials.createSsl(fs.readFileSync(authority)) : grpc.credentials.createInsecure();
+// Node.js refuses an IP address as the server's name in TLS.
+const named = { 'grpc.ssl_target_name_override': 'localhost' };
 const patient = () => ({ deadline: Date.now() + 60_000 });
 const ask = (client, method, metadata = new grpc.Metadata()) => promisify(client[method]).call(client, {}, metadata, patient());
 
@@ -33,13 +35,13 @@ async function refusal(coordinator) {
 }
 
 async function main() {
-  const coordinator = new services.demofl.v1.Coordinator(server, credentials);
-  const health = await ask(new services.grpc.health.v1.Health(server, credentials), 'Check');
+  const coordinator = new services.demofl.v1.Coordinator(server, credentials, named);
+  const health = await ask(new services.grpc.health.v1.Health(server, credentials, named), 'Check');
   const status = await ask(coordinator, 'GetStatus');
   const operator = new grpc.Metadata();
   operator.set('authorization', `Bearer ${token}`);
   operator.set('demofl-protocol', '2');
-  const listed = await ask(new services.demofl.v1.Jobs(jobs, credentials), 'List', operator);
+  const listed = await ask(new services.demofl.v1.Jobs(jobs, credentials, named), 'List', operator);
   const { code, info } = await refusal(coordinator);
   console.log(health.status, status.rounds_wanted, ...listed.jobs.map((job) => job.name), code, info.domain, info.reason);
   process.exit(0);
