@@ -1,5 +1,4 @@
 using System.Text.Json;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Studies;

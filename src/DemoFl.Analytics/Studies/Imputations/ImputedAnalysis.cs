@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Analytics.Studies;
