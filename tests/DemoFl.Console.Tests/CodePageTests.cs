@@ -24,13 +24,7 @@ public sealed class CodePageTests(Chromium chromium)
         var address = (await TrialSites.EventAsync(server, "listening"))["address"];
 
         // The node checks the interpreter's packages before it asks its owner.
-        string package = Path.Combine(Repository.Root, "src", "python");
-        string python = sites.Folder.Write("python", $"#!/bin/sh\nPYTHONPATH='{package}' exec /usr/bin/python3 -B \"$@\"\n");
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(python, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        }
-
+        string python = sites.WritePython();
         var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python {python} --require-approval --page 0");
         var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
         var key = JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];

@@ -64,6 +64,19 @@ internal sealed class TrialSites : IDisposable
         return RunAsync($"job submit job.yaml --name {name} {Connection}");
     }
 
+    /// <summary>Writes a program that starts Python with this checkout's package, and returns its path.</summary>
+    public string WritePython()
+    {
+        string package = Path.Combine(Repository.Root, "src", "python");
+        string python = Folder.Write("python", $"#!/bin/sh\nPYTHONPATH='{package}' exec /usr/bin/python3 -B \"$@\"\n");
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(python, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
+
+        return python;
+    }
+
     public Task StopAsync(int job) => RunAsync($"job stop {job} {Connection}");
 
     public Task<string> RunAsync(string line) => Start(line).EndAsync().SucceededAsync();
