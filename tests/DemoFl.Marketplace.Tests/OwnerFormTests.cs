@@ -27,8 +27,13 @@ public sealed class OwnerFormTests(Chromium chromium)
 
         await SaysAsync(list.Locator(".wrong"), "Somebody has changed these rules");
         Assert.Equal(["teaching"], member.Tables.Single().Rules.Purposes);
+
+        // The second dataset's card shows that the page has drawn the rules again.
+        await market.ListAsync(member.Name, "weight,score", row => $"{60 + (row % 23)},{row % 17}");
+        await CountsAsync(list.Locator(".card"), 2);
+        await CountsAsync(list.Locator(".warning:visible", new() { HasText = "purposes: teaching" }), 1);
         await PressAsync(owner, "Save the rules");
-        await market.Until(member, m => m.Tables.Single().Rules.LeastPay == MarketSettings.Unit / 2);
+        await market.Until(member, m => m.Tables.First().Rules.LeastPay == MarketSettings.Unit / 2);
     }
 
     [BrowserFact]
@@ -105,7 +110,7 @@ public sealed class OwnerFormTests(Chromium chromium)
         await market.Until(member, _ => Directory.GetFiles(drafts) is []);
         await UploadAsync();
         await form.Locator("#share-schema").SelectOptionAsync(new SelectOptionValue { Index = 1 });
-        await form.GetByText("Map your columns").ClickAsync();
+        await form.GetByText("Map your columns, units").ClickAsync();
         var weight = form.GetByRole(AriaRole.Group, new() { Name = "weight", Exact = true });
         await weight.GetByLabel("Column in my file").SelectOptionAsync("grams");
         await weight.GetByLabel("Multiply by").FillAsync("0.001");
@@ -146,12 +151,12 @@ public sealed class OwnerFormTests(Chromium chromium)
         Assert.Equal(HttpStatusCode.Unauthorized, refusal.StatusCode);
     }
 
-    private static async Task<ILocator> OpenAsync(WatchedPage watched, string link, string part)
+    internal static async Task<ILocator> OpenAsync(WatchedPage watched, string link, string part)
     {
         await watched.Page.Locator("nav").GetByText(link).ClickAsync();
         return watched.Page.Locator(part);
     }
 
-    private static Task PressAsync(WatchedPage watched, string button) =>
+    internal static Task PressAsync(WatchedPage watched, string button) =>
         watched.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 }

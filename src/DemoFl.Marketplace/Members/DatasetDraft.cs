@@ -40,7 +40,7 @@ internal sealed class DatasetDraft
 
         // An inferred schema was agreed with nobody: cells that violate it only count as missing.
         var violations = Check.Findings.Where(f => Chosen.Any(c => c.Name == f.Field));
-        Problems = schema is null ? [] : [.. violations.Select(f => f.Text)];
+        Problems = schema is null ? [] : [.. violations.Select(FormAdvice.Of)];
         Problems = [.. Problems, .. CodeProblems()];
         if (Chosen.Count < 2)
         {
@@ -121,8 +121,8 @@ internal sealed class DatasetDraft
         }
 
         return survey.UndeclaredCodes.Select(found =>
-            $"'{found.Column}' has {found.Cell}, which looks like a missing-value code. Blank it in the file, or list it under \"missing\" "
-            + "in the column's mapping. If it is a real value, put \"asWritten\": true there."
+            $"'{found.Column}' has {found.Cell}, which looks like a missing-value code. Under “Map your columns”, add it to "
+            + $"{FormAdvice.MissingControl}. If it is a real value, give the column \"asWritten\": true in a mapping file."
         );
     }
 

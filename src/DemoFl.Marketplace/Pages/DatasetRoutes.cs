@@ -81,7 +81,7 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
         string[] notes =
         [
             .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why.Replace(" on request", "", StringComparison.Ordinal)})."),
-            .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
+            .. check.Findings.Select(FormAdvice.Of).Except(dataset.Problems),
             .. check.Notes,
             .. duplicates,
             .. dataset.TickBoxes.Select(f => $"{f.Name} is read as a tick box: a blank means no."),

@@ -16,7 +16,10 @@ internal static class ColumnFindings
         foreach (var alike in survey.Misfits.All.GroupBy(m => (m.Field.Name, m.Kind)))
         {
             Misfit[] byFrequency = [.. alike.OrderByDescending(m => m.Count)];
-            findings.Add(new Finding(alike.Key.Name, Text(schema, survey, byFrequency)));
+            var field = byFrequency[0].Field;
+            bool isOutOfBounds = alike.Key.Kind is MisfitKind.TooSmall or MisfitKind.TooLarge;
+            var unit = isOutOfBounds ? UnitQuestion.Of(field, survey.NumbersOf(schema.Fields.IndexOf(field))) : null;
+            findings.Add(new Finding(field.Name, Text(survey, byFrequency, unit)) { Misfits = byFrequency, LikelyUnit = unit });
         }
 
         if (survey.Rows == 0)
@@ -30,6 +33,9 @@ internal static class ColumnFindings
                     schema.Fields[target].Name,
                     $"There is no column '{schema.Fields[target].Name}', which is the target: say in MAPPING which it is. New rows to be predicted need none."
                 )
+                {
+                    Misfits = [new Misfit(MisfitKind.NoColumn, schema.Fields[target], Cell: "", Line: 0, survey.Rows)],
+                }
             );
         }
         else if (
@@ -48,7 +54,7 @@ internal static class ColumnFindings
         return [.. findings.OrderBy(f => Array.IndexOf(names, f.Field))];
     }
 
-    private static string Text(TableSchema schema, FileSurvey survey, Misfit[] misfits)
+    private static string Text(FileSurvey survey, Misfit[] misfits, UnitQuestion? unit)
     {
         var kind = misfits[0].Kind;
         var field = misfits[0].Field;
@@ -73,7 +79,7 @@ internal static class ColumnFindings
                 $"{has}, {Beyond(field, kind)}: a value, or a missing value? Have the bounds widened by {Extend}, "
                     + "or put it into MAPPING as \"missing\".",
             MisfitKind.TooSmall or MisfitKind.TooLarge =>
-                $"{has}, {Beyond(field, kind)}: {UnitQuestion.Of(field, survey.NumbersOf(schema.Fields.IndexOf(field)))
+                $"{has}, {Beyond(field, kind)}: {unit?.ToString()
                 ?? $"correct it, put it into MAPPING as \"missing\", or have the bounds widened by {Extend}."}",
             MisfitKind.CategoryOrMissing => $"{has}: a category, or a missing value? "
                 + "Add it to the schema's \"categories\", or put it into MAPPING as \"missing\".",
@@ -135,7 +141,7 @@ internal static class ColumnFindings
 
     public static string Rows(long count) => count == 1 ? "1 row" : string.Create(CultureInfo.InvariantCulture, $"{count} rows");
 
-    private static string Levels(SchemaField field) =>
+    public static string Levels(SchemaField field) =>
         string.Join(", ", field.Levels.Take(CellsShown + 4)) + (field.Levels.Length > CellsShown + 4 ? ", ..." : "");
 
     private static string Free(FileSurvey survey) =>

@@ -115,6 +115,9 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
                     field.Name,
                     $"'{field.Name}' is in {to}, and '{column}' in {from}: say in MAPPING how one becomes the other, by \"factor\" and \"offset\"."
                 )
+                {
+                    UnconvertedUnit = $"{from}",
+                }
             );
         }
     }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Numerics;
 using System.Text;
 using DemoFl.Market;
@@ -12,6 +13,8 @@ namespace DemoFl.Marketplace.Tests;
 /// <summary>A market on this machine with its members, each with a folder of its own. Any of them can end and start again.</summary>
 internal sealed class TriedMarket : IAsyncDisposable
 {
+    public const string Rejection = "This market takes no listings now.";
+
     /// <summary>Far longer than anything here takes.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
@@ -29,6 +32,9 @@ internal sealed class TriedMarket : IAsyncDisposable
 
     /// <summary>Sales stay in training until this task completes.</summary>
     public Task MaySettle { get; set; } = Task.CompletedTask;
+
+    /// <summary>Whether the members get <see cref="Rejection"/> for each listing that they announce.</summary>
+    public bool RejectsListings { get; set; }
 
     public MarketServer Server { get; private set; } = null!;
 
@@ -187,6 +193,12 @@ internal sealed class TriedMarket : IAsyncDisposable
     {
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
+            if (market.RejectsListings && request.RequestUri!.AbsolutePath.StartsWith("/v1/tables/", StringComparison.Ordinal))
+            {
+                var complaint = new StringContent($$"""{"error": "{{Rejection}}"}""");
+                return new HttpResponseMessage(HttpStatusCode.BadRequest) { Content = complaint };
+            }
+
             string body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
             if (body.Contains("\"says\":\"confirmed\"", StringComparison.Ordinal))
             {

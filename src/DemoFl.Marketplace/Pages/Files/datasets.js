@@ -1,7 +1,7 @@
 // An owner's datasets: sharing one through a schema and a mapping, its listing and its rules.
 
 import { html, keyed, set } from '../console/draw.js'
-import { call, onSubmit, tell } from './api.js'
+import { call, onSubmit, Refusal, tell } from './api.js'
 import { drawMapping } from './mapping.js'
 import { columnBoxes, drawNotes, offerText, option, ticked } from './parts.js'
 import { rulesFields, rulesForm } from './rules.js'
@@ -41,26 +41,37 @@ function listingOf({ rows, columns, json }) {
   ]
 }
 
-/** The form's choices. Without columns, the preview takes all usable ones. */
-async function choices(hasColumns) {
+/** The form's choices. Until it shows columns, the preview takes all usable ones. */
+async function choices({ shownColumns, isMappedByHand, readMapping }) {
   const unmapped = JSON.stringify({ decimal: $('decimal').value || null, fields: {} })
   return {
     name: $('table-name').value,
-    columns: hasColumns ? ticked($('share-columns')) : null,
+    columns: shownColumns ? ticked($('share-columns')) : null,
     schema: await $('schema-file').files[0]?.text() ?? ($('share-schema').value || null),
-    mapping: draft.isMappedByHand ? draft.readMapping() : await $('mapping-file').files[0]?.text() ?? unmapped,
+    mapping: isMappedByHand ? readMapping() : await $('mapping-file').files[0]?.text() ?? unmapped,
   }
 }
 
-async function preview(hasColumns) {
-  const turn = draft.turn = {}
-  $('share-published').replaceChildren()
-  const seen = await call('POST', `api/tables/drafts/${draft.draft}/preview`, await choices(hasColumns))
-  if (turn !== draft?.turn) return
-  const row = (kind, cells) => html('tr', {}, ...cells.map(text => html(kind, { text: text || '–' })))
+/** A schema or a mapping can make other columns usable. Those that the owner has left out stay out. */
+function drawColumns(columns) {
+  if (JSON.stringify(columns) === JSON.stringify(draft.shownColumns)) return
   const unticked = [...$('share-columns').querySelectorAll('input:not(:checked)')].map(box => box.value)
-  if (!hasColumns) columnBoxes($('share-columns'), seen.columns, column => !draft.isMappedByHand || !unticked.includes(column.name))
-  if (!draft.isMappedByHand) draft.readMapping = drawMapping($('share-mapping'), seen)
+  columnBoxes($('share-columns'), columns, column => !unticked.includes(column.name))
+  draft.shownColumns = columns
+}
+
+async function preview(own) {
+  $('share-published').replaceChildren()
+  const seen = await call('POST', `api/tables/drafts/${own.draft}/preview`, await choices(own))
+  if (own !== draft || own.isOutdated) return
+  drawColumns(seen.columns)
+  own.readMapping ??= drawMapping($('share-mapping'), seen)
+  if (ticked($('share-columns')).length !== seen.chosen.length) {
+    // This preview lacks the columns that have just become usable.
+    own.isOutdated = true
+    return
+  }
+  const row = (kind, cells) => html('tr', {}, ...cells.map(text => html(kind, { text: text || '–' })))
   $('share-preview').replaceChildren(html('table', {}, row('th', seen.chosen), ...seen.rows.map(cells => row('td', cells))))
   drawNotes($('share-problems'), [...seen.problems, seen.problems.length > 0 && 'Or choose other columns or another schema above.'])
   drawNotes($('share-notes'), seen.notes)
@@ -68,16 +79,42 @@ async function preview(hasColumns) {
   if (seen.published) $('share-published').append(html('h3', { text: 'Sharing will publish' }), ...listingOf(seen.published))
 }
 
+/** Runs one preview at a time until one shows the form as it is now. The form's buttons are disabled for that long. */
+async function refresh() {
+  const own = draft
+  own.isOutdated = true
+  if (own.isPreviewing) return
+  own.isPreviewing = true
+  try {
+    while (own === draft && own.isOutdated) {
+      own.isOutdated = false
+      await tell($('share-form'), () => preview(own))
+    }
+  } finally {
+    own.isPreviewing = false
+  }
+}
+
+/** A dataset can be shared while the market is down, but not in another listing's schema. */
+async function listedSchemas() {
+  try {
+    const { datasets } = await call('GET', 'api/offers')
+    return datasets.map(d => option(d.schema, `As “${d.name}” of ${d.owner}`))
+  } catch (refusal) {
+    if (!(refusal instanceof Refusal)) throw refusal
+    return [html('option', { disabled: '', text: 'Other datasets’ schemas are unavailable while the market is unreachable' })]
+  }
+}
+
 async function open(file) {
-  const { datasets } = await call('GET', 'api/offers')
+  const schemas = await listedSchemas()
   draft = await call('POST', `api/tables/drafts?file=${encodeURIComponent(file.name)}&decimal=${$('decimal').value}`, file)
   draft.rules = rulesFields({ leastPay: 0, purposes: [], buyers: [], asksAlways: true })
   set($('share-title'), { text: `${file.name}: ${many(draft.rows, 'row')}` })
   $('table-name').value = file.name.replace(/\.[^.]+(\.gz)?$/, '')
-  const schemas = datasets.map(d => option(d.schema, `As “${d.name}” of ${d.owner}`))
   $('share-schema').replaceChildren(option('', 'Inferred from this file'), ...schemas)
   $('share-rules').replaceChildren(...draft.rules.parts)
-  await tell($('share-form'), () => preview(false))
+  await refresh()
   set($('share-form'), { hidden: false })
   set($('file-form'), { hidden: true })
   $('table-name').focus()
@@ -87,6 +124,7 @@ function close() {
   draft = null
   $('file-form').reset()
   $('share-form').reset()
+  for (const part of ['columns', 'mapping', 'preview', 'problems', 'notes']) $(`share-${part}`).replaceChildren()
   set($('share-form'), { hidden: true })
   set($('file-form'), { hidden: false })
 }
@@ -97,28 +135,26 @@ function discard() {
   close()
 }
 
-/** A further column may have become usable, and the owner's choice among the others stays. */
-async function previewMapping() {
-  draft.isMappedByHand = true
-  await preview(false)
-  if (draft) await preview(true)
-}
-
 export function listen() {
   $('file-form').addEventListener('change', () => $('file').files[0] && tell($('file-form'), () => open($('file').files[0])))
   $('share-schema').addEventListener('change', () => { $('schema-file').value = '' })
   for (const id of ['share-schema', 'schema-file', 'mapping-file']) {
     $(id).addEventListener('change', () => {
       draft.isMappedByHand = false
-      tell($('share-form'), () => preview(false))
+      draft.readMapping = null
+      $('share-mapping').replaceChildren()
+      refresh()
     })
   }
-  $('share-columns').addEventListener('change', () => tell($('share-form'), () => preview(true)))
-  $('share-mapping').addEventListener('change', () => tell($('share-form'), previewMapping))
+  $('share-columns').addEventListener('change', refresh)
+  $('share-mapping').addEventListener('change', () => {
+    draft.isMappedByHand = true
+    refresh()
+  })
   $('share-cancel').addEventListener('click', discard)
   addEventListener('pagehide', discard)
   onSubmit($('share-form'), async () => {
-    await call('POST', 'api/tables', { ...await choices(true), draft: draft.draft, rules: draft.rules.read() })
+    await call('POST', 'api/tables', { ...await choices(draft), draft: draft.draft, rules: draft.rules.read() })
     close()
   })
 }

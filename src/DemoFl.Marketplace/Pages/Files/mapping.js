@@ -9,10 +9,19 @@ const listIn = input => input.value.split(';').map(part => part.trim()).filter(B
 
 function codesIn(input, name) {
   return Object.fromEntries(listIn(input).map(pair => {
+    if (/=.*,.*=/.test(pair)) throw new Refusal(`The codes of ${name} have “${pair}”. Separate them by semicolons, not by commas.`)
     const at = pair.lastIndexOf('=')
     if (at < 1) throw new Refusal(`The codes of ${name} have “${pair}”. Write your value, an equals sign and the category, as in m = male.`)
     return [pair.slice(0, at).trim(), pair.slice(at + 1).trim()]
   }))
+}
+
+/** A comma is taken as part of a value only in a number such as 999,9, or if the mapping had that value already. */
+function missingIn(input, name, known = []) {
+  const values = listIn(input)
+  const joined = values.find(value => value.includes(',') && !/^-?\d+,\d$/.test(value) && !known.includes(value))
+  if (joined) throw new Refusal(`The missing values of ${name} have “${joined}”. Separate them by semicolons, not by commas.`)
+  return values
 }
 
 function controlsOf({ name, heading, isNumeric, categories }, headings, mapped = {}) {
@@ -33,7 +42,7 @@ function controlsOf({ name, heading, isNumeric, categories }, headings, mapped =
     ...mapped,
     column: column.value || undefined,
     factor: numberIn(factor, `The factor of ${name}`),
-    missing: listIn(missing),
+    missing: missingIn(missing, name, mapped.missing),
     codes: codesIn(codes, name),
   })
   return { name, element, read }

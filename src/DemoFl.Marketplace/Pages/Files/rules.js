@@ -46,17 +46,21 @@ export function rulesForm(table, card) {
   const changed = html('p', { class: 'warning', role: 'status', hidden: true })
   const save = html('button', { type: 'button', text: 'Save the rules' })
   const element = html('details', {}, html('summary', { text: 'Your rules' }), fields, changed, html('p', { class: 'buttons' }, save))
-  let stored, replaced, form
+  let stored, form
+
+  // The version that the fields were filled from, and the one that the next save may replace.
+  let drawn, replaced
   let isEdited = false
 
   function follow(rules) {
     stored = rules
-    if (!isEdited && replaced !== rules.version) {
+    if (!isEdited && drawn !== rules.version) {
+      drawn = rules.version
       replaced = rules.version
       form = rulesFields(rules)
       fields.replaceChildren(...form.parts)
     }
-    set(changed, { hidden: replaced === rules.version, text: sentenceOf(rules) })
+    set(changed, { hidden: drawn === rules.version, text: sentenceOf(rules) })
   }
 
   fields.addEventListener('input', () => { isEdited = true })
@@ -66,6 +70,7 @@ export function rulesForm(table, card) {
     // A refusal tells the user of the stored rules, so the next attempt may replace those.
     replaced = stored.version
     await call('PUT', `api/tables/${table.id}/rules`, rules)
+    drawn = rules.version
     isEdited = false
     element.open = false
     follow(stored)
