@@ -1,6 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
+using DemoFl.Reporting;
 
 namespace DemoFl.Relay.Jobs;
 
@@ -146,6 +147,13 @@ internal sealed class PartyShortage
         if (LacksOnlyExpected && _run.Members.NeedsAll && !ExpectsSite)
         {
             return "to do without a member, stop the job and submit it with sites set to the others' names, or to any";
+        }
+
+        int members = _run.Members.Members.Count();
+        if (_run.Members.NeedsRoster && members >= _job.Rules.KMin && members < _job.Rules.MinimumNodes)
+        {
+            string roster = $"the roster has only {Prose.Count(members, "site")}";
+            return $"{roster}: add sites, or stop the job and submit it with parties set to {members}";
         }
 
         bool fewerWouldDo = _present.Count >= _job.Rules.KMin && _present.Count < _job.Rules.MinimumNodes;

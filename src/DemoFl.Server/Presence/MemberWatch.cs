@@ -73,13 +73,14 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     /// <summary>Whether the job begins only once every member has joined.</summary>
     public bool NeedsAll => !HasCommitted && (job.Description.Demand == SiteDemand.All || NeedsRoster);
 
+    /// <summary>Whether the job names no sites, and so takes those of the server's roster.</summary>
+    public bool NeedsRoster => job.Description is { Demand: SiteDemand.Listed, Sites: [] } && settings.Trust is RosterTrust;
+
     /// <summary>Whether a party has left the run until its owner has decided on a finding.</summary>
     private bool AwaitsOwner =>
         Holds.Any(hold =>
             hold.Value.Kind == HoldKind.Approval && (_parties.ContainsKey(hold.Key) || job.Submission.PreviousSites.Contains(hold.Key))
         );
-
-    private bool NeedsRoster => job.Description is { Demand: SiteDemand.Listed, Sites: [] } && settings.Trust is RosterTrust;
 
     /// <summary>Institutions and resumed jobs have a wait of their own.</summary>
     private bool WaitsBriefly =>

@@ -38,6 +38,21 @@ public sealed class WaitAccountTests : FolderTests
     }
 
     [Fact]
+    public async Task BeforeTheStart_TheRosterHasFewerSitesThanParties_SaysSoAtOnce()
+    {
+        using var south = IdentityKey.Create();
+        var roster = Roster.Empty.With(new RosterEntry("south", south.PublicKey));
+        await using var service = await StartAsync(kMin: 1, new RosterTrust(roster));
+        await service.SubmitAsync();
+        await StallAsync(service, present: 0);
+
+        var job = await LookUntilAsync(service, known => known.Waiting.Contains("0 of 2 parties joined", StringComparison.Ordinal));
+
+        const string Remedy = "the roster has only 1 site: add sites, or stop the job and submit it with parties set to 1";
+        Assert.Contains(Remedy, job.Waiting, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task BeforeTheStart_ASiteHasAnEarlierProtocol_SaysThatItMustUpgrade()
     {
         await using var service = await StartAsync(kMin: 2);
