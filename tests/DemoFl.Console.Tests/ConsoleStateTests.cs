@@ -69,6 +69,7 @@ public sealed class ConsoleStateTests(Chromium chromium)
         await sites.SubmitAsync("trial", $"by-site: true\n{OwnerPageTests.Trial}");
 
         await SaysAsync(owner.Locator("#list .gist"), "Table 1 of age");
+        await SaysAsync(analyst.Page.Locator("#plans"), "columns: [age, stage, marker]");
         foreach (string state in new[] { "state", "east", "south" })
         {
             await sites.RunAsync($"approve 1 --state {state} --show --wait 5m");
@@ -79,6 +80,7 @@ public sealed class ConsoleStateTests(Chromium chromium)
         await analyst.Page.EvaluateAsync("location.hash = 'job=1'");
         var curves = analyst.Page.Locator(".result", new() { HasText = "curves:" }).Last;
         await SaysAsync(curves, "og-rank");
+        await SaysAsync(analyst.Page.Locator("#settings"), "columns: [age, ");
         Assert.NotEqual(0, await curves.Locator("figure img").CountAsync());
         await owner.Locator("nav").GetByText("Sent").ClickAsync();
         await SaysAsync(owner.Locator("#panels"), "1 answer with your site's own figures and its name");

@@ -9,7 +9,7 @@ import { clock, kindOf, metricText, progressText } from './jobs.js'
 import { planCard, stateOf } from './plans.js'
 import { read, session } from './session.js'
 import { treeCard } from './tree.js'
-import { progressOf } from './words.js'
+import { progressOf, settingText } from './words.js'
 
 const RETRY = 5000
 
@@ -117,7 +117,7 @@ function summary(jobs) {
 const settingRows = jobs => union(jobs.map(d => Object.keys(d.settings))).sort().map(key => [key, ...jobs.map(d => d.settings[key] || null)])
 
 function differences(jobs) {
-  const rows = settingRows(jobs).filter(([, a, b]) => a !== b)
+  const rows = settingRows(jobs).filter(([, a, b]) => a !== b).map(row => row.map(settingText))
 
   // The same path may have named different content.
   for (const name of union(jobs.map(d => d.files.filter(file => file.input).map(file => file.name)))) {
@@ -132,7 +132,7 @@ function differences(jobs) {
 function settings(jobs) {
   const rows = settingRows(jobs).filter(([, first, ...others]) => first !== null && others.every(value => value === first))
   const list = isDefault => html('dl', {}, ...rows.filter(([key]) => jobs[0].defaults.includes(key) === isDefault)
-    .map(([key, value]) => html('div', {}, html('dt', { text: key }), html('dd', { text: value }))))
+    .map(([key, value]) => html('div', {}, html('dt', { text: key }), html('dd', { text: settingText(value) }))))
   const defaults = html('details', {}, html('summary', { text: 'Keys at their defaults, including those of other tasks' }), list(true))
   return card(jobs.length > 1 ? 'Settings in common' : 'Settings', html('div', { id: 'settings' }, list(false), defaults))
 }

@@ -2,7 +2,7 @@
 
 import { card } from './cards.js'
 import { html, keyed, set } from './draw.js'
-import { count, isPlan } from './words.js'
+import { count, isPlan, settingText } from './words.js'
 
 const OWNERS = {
   deciding: 'has not decided yet',
@@ -34,7 +34,7 @@ const item = (state, name, ...lines) =>
   html('li', { 'data-state': state }, html('strong', { text: name }), ...lines.filter(Boolean).map(text => html('span', { text })))
 
 function questionItem({ name, keys }, failures) {
-  const text = Object.entries(keys).map(([key, value]) => `${key}: ${value}`).join('; ')
+  const text = Object.entries(keys).map(([key, value]) => `${key}: ${settingText(value)}`).join('; ')
   if (!failures) return item('open', name, text)
   return Object.hasOwn(failures, name) ? item('failed', name, text, `Failed: ${failures[name]}.`) : item('answered', name, text, 'Answered.')
 }

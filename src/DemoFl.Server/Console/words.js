@@ -171,3 +171,19 @@ export function describe(round, now, nameOf, { part }) {
   if (round.up !== undefined) parts.push(`${bytes(round.up)} received, ${bytes(round.down)} sent.`)
   return parts.join(' ')
 }
+
+function flowText(value) {
+  if (typeof value === 'string') return settingText(value)
+  if (Array.isArray(value)) return `[${value.map(flowText).join(', ')}]`
+  if (value === null || typeof value !== 'object') return `${value}`
+  return `{${Object.entries(value).map(([key, item]) => `${key}: ${flowText(item)}`).join(', ')}}`
+}
+
+/** A job stores a list or a map as JSON. This shows it as in a job file, without JSON's quotes and escapes. */
+export function settingText(text) {
+  try {
+    return /^[[{]/.test(text) ? flowText(JSON.parse(text)) : text
+  } catch {
+    return text
+  }
+}
