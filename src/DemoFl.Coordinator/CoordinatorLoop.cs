@@ -295,6 +295,9 @@ internal sealed class CoordinatorLoop(
                 Report(rejected);
                 sessions.Find(rejected.Node)?.Close();
                 break;
+            case CoordinatorEffect.Report { Event: CoordinatorEvent.Dropped { Cause: OutCause.Left } } when job.Description.Plan.Length > 0:
+                // A site leaves to wait for its owner. No answer lacks it, because a plan waits and then repeats the round.
+                break;
             case CoordinatorEffect.Report m:
                 // A job that names its sites reports every round that lacks one, and not only the first.
                 var numbered = m.Event is CoordinatorEvent.Dropped lost ? lost with { JobRound = work.JobRound } : m.Event;

@@ -46,6 +46,7 @@ public sealed class MessageTextTests
         ("AdminToken.cs", "StartsWith(Scheme"),
         // The stored forms of an owner's requests and of the disclosure log's entries.
         ("StoredPlanDetails.cs", "Harmless"),
+        ("StoredPlanDetails.cs", "NewFinding"),
         ("DisclosureKeys.cs", "CohortFlows"),
         ("CodeEntries.cs", "question.Text.StartsWith("),
         ("PreparationEntries.cs", "question.Text.StartsWith("),

@@ -180,8 +180,19 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         new(source.Place, Gate.Stamped(ask))
         {
             IsAwaited = Gate.Job is { WaitsInRounds: true },
-            Cause = $": {rule ?? $"the request is about {ask.Subject}"}{ProjectRows.EarlierQuestionsOf(source, ask)}",
+            Cause = CauseOf(ask, rule) + ProjectRows.EarlierQuestionsOf(source, ask),
         };
+
+    /// <summary>The analyst's reason for a wait. She knows that she has asked a question, and only the owner may know more.</summary>
+    private static string CauseOf(Ask ask, string? rule)
+    {
+        if (rule is not null)
+        {
+            return $": {rule}";
+        }
+
+        return ask.Noun == AskKind.Question ? "" : $": the request is about {ask.Subject}";
+    }
 
     /// <summary>A section, with the refusals for the analyst while it is pending and once it is denied.</summary>
     private sealed record Worded(Section Section, string Pending, string Denied);

@@ -156,7 +156,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
         var summary = known.Summary ?? new RequestSummary(FindingWords.Worst(evaluation.Findings)!, evaluation.Persons, evaluation.Columns);
         bool isWorse = worst.Risk == Risk.High || summary.Worst.Risk is Risk.Low or Risk.Medium;
-        var lines = FindingWords.Sections(added, "New finding").Concat(StoredPlanDetails.WithoutHarmless(known));
+        var lines = StoredPlanDetails.With(known, added);
         string[] covers = _project.CoversOf(added);
         return known with
         {

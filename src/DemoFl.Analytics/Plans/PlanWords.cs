@@ -87,16 +87,8 @@ internal static class PlanWords
         return formula is { Terms: not [] } && (analysis.Survival is not null || formula.Groups.Strata is not null);
     }
 
-    private static string TextOf(JsonNode? value) =>
-        value switch
-        {
-            JsonArray items => string.Join(", ", items.Select(TextOf)),
-            JsonObject members => string.Join(", ", members.Select(member => $"{member.Key} = {TextOf(member.Value)}")),
-            _ => $"{value}",
-        };
-
     private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
-        (key.Key, Value: TextOf(key.Value)) switch
+        (key.Key, Value: $"{key.Value}") switch
         {
             ("robust", "false") or ("family", "auto") => "",
             ("formula" or "columns" or "fitted" or "score", var value) => $" of {value}",

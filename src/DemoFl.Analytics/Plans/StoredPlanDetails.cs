@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 
 namespace DemoFl.Analytics.Plans;
@@ -8,6 +9,13 @@ internal static class StoredPlanDetails
     /// <summary>The line of a review without findings. Stored requests have it, so it must not change.</summary>
     public const string Harmless = "No single row was found to stand out.";
 
-    /// <summary>The lines that are still true after a new finding.</summary>
-    public static IEnumerable<string> WithoutHarmless(Ask request) => request.Details.Where(line => line.Trim() != Harmless);
+    private const string NewFinding = "New finding";
+
+    /// <summary>Further findings, numbered after those that were added before, and then the lines that are still true.</summary>
+    public static IEnumerable<string> With(Ask request, DisclosureFinding[] added)
+    {
+        int earlier = request.Details.Count(line => line.StartsWith(NewFinding, StringComparison.Ordinal));
+        var stillTrue = request.Details.Where(line => line.Trim() != Harmless);
+        return FindingWords.Sections(added, NewFinding, first: earlier + 1).Concat(stillTrue);
+    }
 }

@@ -95,6 +95,7 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
             Version = $"{Persons.Checksum:x16}",
             Summary = new RequestSummary(finding, $"{Persons.Count:N0} persons", Columns: [])
             {
+                Answers = "The project's analysts, administrators and the other sites get its further results.",
                 Also = "Approval lets the project go on with this version of your table.",
             },
         };

@@ -119,7 +119,7 @@ internal sealed record RequestView(
             place,
             request.Id,
             shown.Number,
-            request.Kind,
+            request.Noun,
             title,
             author,
             shown.Decision.Time,
@@ -160,7 +160,7 @@ internal sealed record RequestView(
             { Kind: AskKind.Plan } => StudyPlan.Find(request.Terms)?.Questions.Select(PlanWords.Of) ?? [],
             { Kind: AskKind.Cohort } => request.Terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
             { Kind: AskKind.Question or AskKind.Filter or AskKind.Workspace or AskKind.Guarantee } => [request.Title],
-            { Job: { } job } => [string.Join(", ", job.Settings.Prepend(job.Task))],
+            { Job: { } job } => [string.Join(", ", job.Settings.Select(SettingWords.Of).Prepend(job.Task))],
             _ => [],
         };
 }

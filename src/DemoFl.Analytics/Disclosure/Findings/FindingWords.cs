@@ -38,13 +38,13 @@ internal static class FindingWords
         Ranked(findings).Count() - 1 is > 0 and int others ? $"{others} lesser finding{(others == 1 ? "" : "s")}." : "";
 
     /// <summary>A section of a request's details for each kind of finding.</summary>
-    public static IEnumerable<string> Sections(IEnumerable<DisclosureFinding> findings, string heading = "Finding")
+    public static IEnumerable<string> Sections(IEnumerable<DisclosureFinding> findings, string heading = "Finding", int first = 1)
     {
         foreach (var (index, group) in Ranked(findings).Index())
         {
             var words = Of(group);
             string risk = words.Risk == Risk.Unrated ? "not rated" : $"{words.Risk} risk".ToLowerInvariant();
-            yield return $"{heading} {index + 1}, {risk}:";
+            yield return $"{heading} {first + index}, {risk}:";
             yield return $"  {words.Text}";
             yield return $"  From: {string.Join("; ", group.SelectMany(found => found.Sources).Distinct())}.";
             if (group.SelectMany(found => found.Columns).Distinct().ToArray() is [_, ..] columns)

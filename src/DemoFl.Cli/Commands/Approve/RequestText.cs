@@ -126,7 +126,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
                     Labelled("author", job.Author),
                     Labelled("purpose", job.Purpose),
                     Labelled("dataset", job.Dataset is "" ? "that of --data or --trainer" : job.Dataset),
-                    Labelled("settings", string.Join(", ", job.Settings)),
+                    Labelled("settings", string.Join(", ", job.Settings.Select(SettingWords.Of))),
                 ]
             ),
         ];
