@@ -1,4 +1,5 @@
 using DemoFl.Cli.OwnerPage;
+using DemoFl.Cli.Tests.Nodes;
 
 namespace DemoFl.Cli.Tests.Projects;
 
@@ -14,14 +15,21 @@ public sealed class ProjectRequestTests
         uint job = await WaitInARoundAsync(service);
         string[] kinds = [.. service.Pending.Select(request => RequestView.Of(request, withDetails: false).Kind)];
 
-        Array.ForEach(service.Pending, request => request.Approve());
+        var result = service.ResultAsync(job);
+        await StandingFederation.PollAsync(() =>
+        {
+            Array.ForEach(service.Pending, request => request.Approve());
+            return result.IsCompleted;
+        });
+        await result;
         List<string> lines = [];
-        await service.ResultAsync(job);
         await service.EndOfAsync(job, lines.Add);
 
         Assert.Contains(lines, line => line.Contains("owner's approval", StringComparison.Ordinal));
-        Assert.DoesNotContain(lines, line => line.Contains("party-dropped", StringComparison.Ordinal));
-        Assert.Equal(["question"], kinds.Distinct());
+        Assert.Multiple(
+            () => Assert.DoesNotContain(lines, line => line.Contains("dropped", StringComparison.Ordinal)),
+            () => Assert.Equal(["question"], kinds.Distinct())
+        );
     }
 
     [Fact]
@@ -53,7 +61,7 @@ public sealed class ProjectRequestTests
         await service.ApproveAsync();
         await service.AskAsync(Doses);
         uint job = await service.SubmitAsync([.. Doses, "by=died"]);
-        await service.UntilWaitingAsync(job, "east, north, south (it waits for its owner's approval");
+        await service.UntilWaitingAsync(job, "it waits for its owner's approval");
         return job;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
@@ -43,6 +44,7 @@ public sealed class WaitAccountTests : FolderTests
         using var south = IdentityKey.Create();
         var roster = Roster.Empty.With(new RosterEntry("south", south.PublicKey));
         await using var service = await StartAsync(kMin: 1, new RosterTrust(roster));
+        service.Adapt = job => job with { Description = job.Description with { Demand = SiteDemand.Listed } };
         await service.SubmitAsync();
         await StallAsync(service, present: 0);
 
