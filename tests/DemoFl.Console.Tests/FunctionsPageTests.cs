@@ -81,7 +81,8 @@ public sealed class FunctionsPageTests(Chromium chromium) : IDisposable
         _console = new Uri($"{listening["pages"]}");
 
         string python = _sites.WritePython();
-        string common = $"node --server {address} --stay --code-python {python} --sandbox none --page 0";
+        string package = Path.Combine(Repository.Root, "src", "python");
+        string common = $"node --server {address} --stay --code-python {python} --sandbox-folder {package} --page 0";
         var nodes = Array.ConvertAll(Names, name => _sites.Start($"{common} --name {name} --keys {name} --data trial/{name}.csv"));
         _ownerPage = new Uri($"{(await TrialSites.EventAsync(nodes[0], "page"))["address"]}");
 
