@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
@@ -35,6 +36,22 @@ public sealed class WaitAccountTests : FolderTests
         service.Clock.Advance(TestService.GatherDeadline - JobTurn.Noticeable);
         var failed = await LookUntilAsync(service, JobStore.IsOver);
         Assert.Equal("gather-deadline passed: 1 of 2 parties joined; south (offline)", failed.Reason);
+    }
+
+    [Fact]
+    public async Task BeforeTheStart_TheRosterHasFewerSitesThanParties_SaysSoAtOnce()
+    {
+        using var south = IdentityKey.Create();
+        var roster = Roster.Empty.With(new RosterEntry("south", south.PublicKey));
+        await using var service = await StartAsync(kMin: 1, new RosterTrust(roster));
+        service.Adapt = job => job with { Description = job.Description with { Demand = SiteDemand.Listed } };
+        await service.SubmitAsync();
+        await StallAsync(service, present: 0);
+
+        var job = await LookUntilAsync(service, known => known.Waiting.Contains("0 of 2 parties joined", StringComparison.Ordinal));
+
+        const string Remedy = "the roster has only 1 site: add sites, or stop the job and submit it with parties set to 1";
+        Assert.Contains(Remedy, job.Waiting, StringComparison.Ordinal);
     }
 
     [Fact]
