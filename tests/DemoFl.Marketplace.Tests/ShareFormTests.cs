@@ -1,5 +1,4 @@
 using DemoFl.Marketplace.Members;
-using DemoFl.Tests;
 using Microsoft.Playwright;
 using static DemoFl.Marketplace.Tests.OwnerFormTests;
 using static DemoFl.Marketplace.Tests.PagesTests;

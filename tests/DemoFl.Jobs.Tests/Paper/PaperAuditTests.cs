@@ -1,4 +1,3 @@
-using DemoFl.Jobs.Tests.Audit;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;
 using DemoFl.Reporting;
