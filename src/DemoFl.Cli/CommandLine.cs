@@ -21,6 +21,7 @@ internal static class CommandLine
     [
         ("demo", DemoCommand.Create),
         ("run", RunCommand.Create),
+        ("simulate", RunCommand.CreateSimulate),
         ("server", ServerCommand.Create),
         ("node", NodeCommand.Create),
         ("approve", ApproveCommand.Create),

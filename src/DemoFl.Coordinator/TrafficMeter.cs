@@ -29,7 +29,7 @@ internal sealed class TrafficMeter
     public void Count(Traffic account, IMessage message) => Count(account, message.CalculateSize());
 
     /// <summary>Likewise a message of so many bytes.</summary>
-    public void Count(Traffic account, int length) => Interlocked.Add(ref _bytes[(int)account], length + FrameHeaderBytes);
+    public void Count(Traffic account, long length) => Interlocked.Add(ref _bytes[(int)account], length + FrameHeaderBytes);
 
     private long Of(Traffic account) => Interlocked.Read(ref _bytes[(int)account]);
 }

@@ -35,7 +35,12 @@ internal static class JobFactory
     /// </exception>
     /// <exception cref="InvalidDataException">The dataset or initial model is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static Job Make(JobValues values)
+    public static Job Make(JobValues values) =>
+        CommonKeys.TooManyNodes(values) is { } objection ? throw new SettingsException(objection) : MakeForSimulation(values);
+
+    /// <summary>Builds the job for any number of parties.</summary>
+    /// <inheritdoc cref="Make(JobValues)" path="/exception"/>
+    public static Job MakeForSimulation(JobValues values)
     {
         values = ProjectKeys.WithCohort(SubmittedExpressions.Apply(StartDefaults.Apply(values)));
         var task = values.Task;

@@ -20,24 +20,20 @@ public static class Federation
         LocalRunOptions? options = null,
         IProgress<FederationProgress>? progress = null,
         CancellationToken cancellationToken = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(parties);
-        Party[] all = [.. parties];
-        if (all is [] || Array.Exists(all, party => party is null))
-        {
-            throw new ArgumentException("The list of parties is empty or holds null. Give a Party for each.", nameof(parties));
-        }
+    ) => RunLocally(parties, job, options, simulates: false, progress, cancellationToken);
 
-        job = job?.Copy() ?? new JobOptions();
-        options = options?.Copy() ?? new LocalRunOptions();
-        var call = new LibraryCall(LocalRunOptions.Names, options.LoggerFactory)
-        {
-            IgnoredCodes = [.. options.IgnoreWarnings],
-            FailsOnWarning = options.FailOnWarning,
-        };
-        return call.RunAsync(() => new InProcessRun(call, all, options).RunAsync(job), progress, cancellationToken);
-    }
+    /// <summary>
+    /// Computes the models of <see cref="RunAsync"/> quickly, without a server, nodes or masks. It protects nothing, so use it for
+    /// experiments on data that you hold yourself. It takes jobs of training and trees, and refuses the options of the protocol.
+    /// </summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public static Task<FederationResult> SimulateAsync(
+        IEnumerable<Party> parties,
+        JobOptions? job = null,
+        LocalRunOptions? options = null,
+        IProgress<FederationProgress>? progress = null,
+        CancellationToken cancellationToken = default
+    ) => RunLocally(parties, job, options, simulates: true, progress, cancellationToken);
 
     /// <summary>Takes part in one job of a server. The result has the final model and the node's warnings, but no history.</summary>
     /// <param name="party">The node's name, and its trainer or table.</param>
@@ -96,6 +92,32 @@ public static class Federation
             provider.GetRequiredService<ILoggerFactory>()
         ));
         return services.AddOptions<FederationServerOptions>();
+    }
+
+    private static Task<FederationResult> RunLocally(
+        IEnumerable<Party> parties,
+        JobOptions? job,
+        LocalRunOptions? options,
+        bool simulates,
+        IProgress<FederationProgress>? progress,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(parties);
+        Party[] all = [.. parties];
+        if (all is [] || Array.Exists(all, party => party is null))
+        {
+            throw new ArgumentException("The list of parties is empty or holds null. Give a Party for each.", nameof(parties));
+        }
+
+        job = job?.Copy() ?? new JobOptions();
+        options = options?.Copy() ?? new LocalRunOptions();
+        var call = new LibraryCall(LocalRunOptions.Names, options.LoggerFactory)
+        {
+            IgnoredCodes = [.. options.IgnoreWarnings],
+            FailsOnWarning = options.FailOnWarning,
+        };
+        return call.RunAsync(() => new InProcessRun(call, all, options) { Simulates = simulates }.RunAsync(job), progress, cancellationToken);
     }
 
     private static T OptionsOf<T>(IServiceProvider provider, string name) => provider.GetRequiredService<IOptionsMonitor<T>>().Get(name);

@@ -15,7 +15,7 @@ internal sealed class SecureRounding : IRoundingSource, IDisposable
     public SecureRounding()
     {
         Span<byte> key = stackalloc byte[AesCtr.KeySize];
-        RandomNumberGenerator.Fill(key);
+        RoundRandomness.Open()(key);
         _stream = AesCtr.Create(key);
         CryptographicOperations.ZeroMemory(key);
     }

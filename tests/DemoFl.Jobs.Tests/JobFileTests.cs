@@ -27,7 +27,7 @@ public sealed class JobFileTests : FolderTests
             { "partition", ["shards:2"], [""] },
             { "evaluate", ["true", "false", "True"], ["", "yes", "1"] },
             { "standardize", ["true", "false", "FALSE"], ["", "yes", "1"] },
-            { "parties", ["10", "25000"], ["0", "65537", "ten", "1.5", "", "99999999999999999999"] },
+            { "parties", ["10", "25000"], ["0", "10000001", "ten", "1.5", "", "99999999999999999999"] },
             { "processes", ["10", "1000"], ["0", "1001", "-1"] },
             { "rounds", ["1", "1000000"], ["0", "1000001", "1e3"] },
             { "fraction", ["0.3", "1"], ["0", "1.01", "NaN", "-0.5"] },

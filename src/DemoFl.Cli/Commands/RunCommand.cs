@@ -11,7 +11,7 @@ using Spectre.Console;
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl run</c>: a job's server and all its nodes as processes on this machine.</summary>
-internal sealed class RunCommand
+internal sealed partial class RunCommand
 {
     private readonly Argument<FileInfo?> _jobPath = SharedOptions.JobFile();
     private readonly Option<string[]> _set = SharedOptions.Set();
@@ -180,11 +180,12 @@ internal sealed class RunCommand
         using var numbered = new DefaultFolder(first);
         string folder = given ?? (parsed.GetValue(_resume) ? numbered.Newest() : numbered.Next(claims: !parsed.GetValue(_dryRun)));
         var (job, parties) = LocalParties.Read(
-            file?.FullName, parsed.GetValue(_set)!, parsed.GetValue(_party)!, parsed.GetValue(_trainer)!, folder);
+            file?.FullName, parsed.GetValue(_set)!, parsed.GetValue(_party)!, parsed.GetValue(_trainer)!, folder, _simulates);
         var options = new RunOptions(
             folder, parsed.GetValue(_resume), parsed.GetValue(_allowPlain), parsed.GetValue(_minLeaders), parsed.GetValue(_minKMin), parsed.GetValue(_httpPort),
             parsed.GetValue(_level)) { OlderCheckpoints = parsed.GetValue(_keepCheckpoints).Older, Parties = parties };
         options = options with { Code = _code.Read(parsed, CodeKey.IsSetIn(job.Texts), "the job key code") };
+        options = options with { Simulation = _simulates ? SimulationOf(parsed) : null };
         options = options with { Spares = OwnData.InRange(parsed, _spares, 0, LocalLeaders.MaxSpares) };
         var keys = parties.Length > 0 ? JobFile.Peek(file?.FullName, parsed.GetValue(_set)!) : [];
         options = options with { KeepsStart = keys.ContainsKey(ModelKeys.Start.Key) && File.Exists(job.Start) };
@@ -227,7 +228,7 @@ internal sealed class RunCommand
         var result = await ExecuteAsync(job, options, json, parsed.GetValue(_withText), parsed.GetValue(_verbose), report, stop.Token);
         if (!json)
         {
-            Summarise(job.Task, result, new PartyLabels(parties));
+            Summarise(job.Task, result, new PartyLabels(parties), _simulates);
         }
 
         return result.ExitCode;
@@ -275,7 +276,7 @@ internal sealed class RunCommand
         }
     }
 
-    private static void Summarise(JobTask task, RunResult result, PartyLabels labels)
+    private static void Summarise(JobTask task, RunResult result, PartyLabels labels, bool isSimulated)
     {
         string reason = labels.In(result.Report.Reason);
         if (result.ExitCode == ExitCode.Failed)
@@ -299,9 +300,14 @@ internal sealed class RunCommand
             output.WriteLine($"Best model, of round number {result.Report.BestRound}: {best}");
         }
 
+        if (isSimulated && result.Rounds.Count > 0)
+        {
+            output.WriteLine(TrafficOf(result));
+        }
+
         if (result.ExitCode == ExitCode.Interrupted)
         {
-            output.WriteLine($"Resume with: {ProgramName.Current} run ... --folder {result.Folder} --resume");
+            output.WriteLine($"Resume with: {ProgramName.Current} {(isSimulated ? "simulate" : "run")} ... --folder {result.Folder} --resume");
         }
     }
 

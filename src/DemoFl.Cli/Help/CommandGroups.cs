@@ -7,7 +7,7 @@ internal static class CommandGroups
 {
     private static readonly (string Title, string[] Names)[] Groups =
     [
-        ("Try it on one machine", ["demo", "run", "doctor"]),
+        ("Try it on one machine", ["demo", "run", "simulate", "doctor"]),
         ("Data and results", ["data", "model", "plot"]),
         ("Run a federation", ["kit", "server", "node", "institution", "job", "project", "drive", "approve"]),
         ("Operate", ["status", "health", "profile", "config", "backup", "audit"]),

@@ -134,6 +134,10 @@ internal sealed class RoundWork(
         Enqueue(effect.Spec.Round, post, () => CommitAsync(effect, sums), evaluation);
     }
 
+    /// <summary>Commits a sum that a simulation has computed without the protocol.</summary>
+    internal void Commit(RoundOrder order, PartySet intersection, RoundSum sum, Func<CoordinatorInput, ValueTask> post) =>
+        Enqueue(order.Round, post, () => CommitAsync(order, intersection, sum), _evaluation);
+
     /// <summary>Takes no more vectors for the round and frees them when the work that may still read them is done.</summary>
     public void Discard(Round round)
     {
@@ -184,20 +188,26 @@ internal sealed class RoundWork(
 
     private async Task<CoordinatorInput> CommitAsync(CoordinatorEffect.CommitRound effect, IReadOnlyList<ReceivedVector> sums)
     {
-        var (order, parties) = (effect.Spec, effect.Intersection.Count);
-        var check = new SumCheck(order, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
-        var (before, sum) = (_state, check.Verified(_closing!.Plus(sums).Over(parties)));
+        var check = new SumCheck(effect.Spec, job.Definition.Task.IsBuiltIn, finding => Warn(finding));
+        var sum = check.Verified(_closing!.Plus(sums).Over(effect.Intersection.Count));
+        return await CommitAsync(effect.Spec, effect.Intersection, sum);
+    }
+
+    private async Task<CoordinatorInput> CommitAsync(RoundOrder order, PartySet intersection, RoundSum sum)
+    {
+        var before = _state;
+        int parties = intersection.Count;
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
-        sum = sum with { PartyIds = effect.Intersection.Contributions.Select(c => c.Party) };
+        sum = sum with { PartyIds = intersection.Contributions.Select(c => c.Party) };
         var step = _subject.Take(before, order, sum with { Call = Calls?.Asked });
         var next = _subject.Next(step.State);
-        var findings = Checks?.BeforeCommit(order, effect.Intersection, before, step, next) ?? [];
+        var findings = Checks?.BeforeCommit(order, intersection, before, step, next) ?? [];
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         if (ParticipationOf is { } describe)
         {
             // A query keeps its parties, or loses some. The reasons are those at the time at which a member was left out.
             var known = _participation ?? Participation.In(progress.LastCommit);
-            _participation = known?.Asked.Length == parties ? known : describe(effect.Intersection.Contributions.Select(c => c.Party));
+            _participation = known?.Asked.Length == parties ? known : describe(intersection.Contributions.Select(c => c.Party));
             commit.Record.Beside = _participation.SettledAs(Parties).ToBytes();
         }
 
@@ -211,7 +221,7 @@ internal sealed class RoundWork(
         var model = new ModelSnapshot(step.State, Model);
         try
         {
-            await durable.CommitAsync(commit.Record, effect.Intersection, model, commit.Moments, best);
+            await durable.CommitAsync(commit.Record, intersection, model, commit.Moments, best);
         }
         finally
         {
@@ -221,7 +231,7 @@ internal sealed class RoundWork(
 
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
-        Attendance?.Add(effect.Intersection.Contributions.Select(c => c.Party));
+        Attendance?.Add(intersection.Contributions.Select(c => c.Party));
         Warn(step.Diagnostics);
         Warn(findings);
         Calls?.Committed(model);

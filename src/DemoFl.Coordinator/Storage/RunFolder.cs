@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using DemoFl.Learning;
 using DemoFl.Sharing;
 using DemoFl.Storage;
@@ -47,6 +46,20 @@ internal sealed class RunFolder : IDisposable
     /// <summary>Where the server says what it refused.</summary>
     public string AuditPath => PathOf(RunFiles.Audit);
 
+    /// <summary>Starts a run, or goes on with it, from the job's initial state.</summary>
+    /// <inheritdoc cref="Resume" path="/exception"/>
+    public static (RunFolder Folder, RunProgress Progress) Open(string path, Job job, bool resumes, Retention retention)
+    {
+        var start = ModelSnapshot.StartOf(job);
+        if (resumes)
+        {
+            return Resume(path, job, start, retention);
+        }
+
+        var folder = Create(path, job, start, job.Rules.Encoding.Clip, retention);
+        return (folder, folder._progress with { Model = start, Moments = job.Definition.InitialMoments() });
+    }
+
     /// <summary>Starts a run.</summary>
     /// <exception cref="IOException">The folder already holds one, or cannot be written.</exception>
     public static RunFolder Create(string path, Job job, ModelSnapshot start, double clip, Retention? retention = null)
@@ -59,7 +72,9 @@ internal sealed class RunFolder : IDisposable
             throw new IOException($"The folder {path} already holds a run. Continue it with --resume, or name another folder.");
         }
 
-        var run = new RunId(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
+        byte[] id = new byte[16];
+        RoundRandomness.Open()(id);
+        var run = new RunId(BitConverter.ToUInt128(id));
         var created = new JournalRecord
         {
             RunCreated = new RunCreated

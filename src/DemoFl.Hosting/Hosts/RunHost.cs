@@ -68,6 +68,24 @@ internal static class RunHost
         }
     }
 
+    /// <summary>The error for a stored run whose files are damaged.</summary>
+    public static CliException CannotResume(string folder, Exception e) =>
+        new(
+            $"The run in {folder} cannot resume: {Refusals.Line(e).TrimEnd('.')}. "
+                + "Restore a backup by `demofl backup restore`, or start another run.",
+            ExitCode.Usage,
+            e
+        );
+
+    /// <summary>The error for a run whose files cannot be written.</summary>
+    public static CliException CannotContinue(string folder, IOException e) =>
+        new(
+            $"The run in {folder} cannot continue: {Refusals.Line(e.InnerException ?? e).TrimEnd('.')}. "
+                + "Fix the cause and restart with --resume; committed rounds are kept.",
+            ExitCode.Failed,
+            e
+        );
+
     /// <summary>Without a schema, the job's table may be only an example of the columns.</summary>
     private static string TestRowsOf(Relay.Job job, JobValues values) =>
         job.HeldOut is { Names: not null } rows && !values.HasSchema
@@ -87,11 +105,7 @@ internal static class RunHost
         catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)
         {
             // The job's files have been read, so the error is in those of the run.
-            throw new CliException(
-                $"The run in {settings.Folder} cannot resume: {Refusals.Line(e).TrimEnd('.')}. Restore a backup by `demofl backup restore`, or start another run.",
-                ExitCode.Usage,
-                e
-            );
+            throw CannotResume(settings.Folder, e);
         }
         catch (IOException e) when (MachineFailure.IsLocked(e))
         {
@@ -111,11 +125,7 @@ internal static class RunHost
         }
         catch (IOException e) when (e is not OutdatedRunException)
         {
-            throw new CliException(
-                $"The run in {folder} cannot continue: {Refusals.Line(e.InnerException ?? e).TrimEnd('.')}. Fix the cause and restart with --resume; committed rounds are kept.",
-                ExitCode.Failed,
-                e
-            );
+            throw CannotContinue(folder, e);
         }
     }
 }

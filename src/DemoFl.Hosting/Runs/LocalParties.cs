@@ -1,4 +1,5 @@
 using DemoFl.Consent;
+using DemoFl.Hosting.Simulations;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
@@ -41,9 +42,11 @@ internal static class LocalParties
     /// <summary>Where the first trainer saves the initial model of a job that names none.</summary>
     public static string StartIn(string folder) => Path.Combine(folder, "start.safetensors");
 
+    /// <summary>In a simulation, a running trainer that serves all parties stays a single party of the result.</summary>
     /// <exception cref="CliException">The parties do not fit each other or the job.</exception>
     /// <exception cref="SettingsException">The job is invalid.</exception>
-    public static (JobValues Job, LocalParty[] Parties) Read(string? path, string[] set, string[] data, string[] trainers, string folder)
+    public static (JobValues Job, LocalParty[] Parties) Read(
+        string? path, string[] set, string[] data, string[] trainers, string folder, bool simulates = false)
     {
         JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
@@ -60,11 +63,14 @@ internal static class LocalParties
 
         if (parties.Length == 0)
         {
-            return (LocalJob.Read(path, set), []);
+            var split = LocalJob.Read(path, set);
+            SimulationCheck.RequireHonoured(simulates ? split.Given.Keys : [], splitsData: true);
+            return (split, []);
         }
 
         bool isOneForAll = (data, trainers) is ([], [_]);
         var given = JobFile.Peek(path, set);
+        SimulationCheck.RequireHonoured(simulates ? given.Keys : [], splitsData: false);
         bool hasTwo = bool.TryParse(given.GetValueOrDefault(TwoSites.Key), out bool isSet) && isSet;
         if (!isOneForAll && parties.Length < DefaultCount && !hasTwo && !given.ContainsKey(AggregationKeys.KMin.Key))
         {
@@ -81,10 +87,21 @@ internal static class LocalParties
             defaults[CommonKeys.Parties.Key] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
         }
 
+        if (simulates)
+        {
+            // Only the rule that each leader needs a process reads it.
+            defaults[CommonKeys.Processes.Key] = $"{CommonKeys.MaxProcesses}";
+        }
+
         set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
         var job = LocalJob.Read(path, set, parties);
+        if (isOneForAll && simulates && !parties[0].IsScript)
+        {
+            return JobObjection(job, given) is { } unfit ? throw new CliException(unfit) : (job, parties);
+        }
+
         parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(LocalParty.Parse)] : parties;
-        int processes = ProcessesOf(job, parties, given.ContainsKey(CommonKeys.Processes.Key));
+        int processes = simulates ? job.Processes : ProcessesOf(job, parties, given.ContainsKey(CommonKeys.Processes.Key));
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
             : (LocalJob.Read(path, [.. set, $"processes={processes}"], parties), parties);
@@ -178,6 +195,11 @@ internal static class LocalParties
             return $"parties is {job.Parties}, but {parties.Length} are given. Leave the key parties out.";
         }
 
+        return JobObjection(job, given);
+    }
+
+    private static string? JobObjection(JobValues job, Dictionary<string, string> given)
+    {
         if (!job.Task.HasServer)
         {
             return "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`.";

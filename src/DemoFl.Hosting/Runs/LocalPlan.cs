@@ -15,19 +15,14 @@ internal sealed class LocalPlan
     /// <exception cref="InvalidDataException">The run is to resume, and its report is damaged.</exception>
     public LocalPlan(JobValues job, RunOptions options)
     {
-        if (options.Resume)
-        {
-            // The server would continue without a damaged report.
-            RunReport.Read(Path.Combine(options.Folder, RunReport.FileName));
-        }
-
+        RequireReport(options);
         Job = WithDefaults(job, options);
         Leaders = new LocalLeaders(Job, options);
         IsRepeatable = RepeatableRun.Decide(Job, options);
         Identities = new LocalIdentities(Job, options.Folder, ServerName) { Parties = options.Parties, Spares = Leaders.Spares };
         Names = Identities.Prepare();
-        InheritDraws();
-        SharesTestTable = Datasets.IsTable(Job.Data) && (options.Parties is [] || options.Parties.Any(ReadsJobTable));
+        InheritDraws(Job, Identities);
+        SharesTestTable = SharesTestTableWith(Job, options.Parties);
 
         var floors = new NodePolicy(options.MinLeaders, Job.LocalFloor(options.MinKMin), options.AllowPlain);
         var processes = Enumerable.Range(0, Job.Processes).Where(process => Identities.PartiesOf(process).Count > 0);
@@ -67,7 +62,19 @@ internal sealed class LocalPlan
         return options.Parties is [{ IsScript: true }, ..] ? job : StartDefaults.Apply(job);
     }
 
-    private bool ReadsJobTable(LocalParty party) => party.Trainer is null && FileOf(party.Data) == FileOf(Job.Data);
+    /// <exception cref="InvalidDataException">The run is to resume, and its report is damaged.</exception>
+    public static void RequireReport(RunOptions options)
+    {
+        if (options.Resume)
+        {
+            // The server would continue without a damaged report.
+            RunReport.Read(Path.Combine(options.Folder, RunReport.FileName));
+        }
+    }
+
+    /// <inheritdoc cref="Relay.ServerSettings.SharesTestTable"/>
+    public static bool SharesTestTableWith(JobValues job, IReadOnlyList<LocalParty> parties) =>
+        Datasets.IsTable(job.Data) && (parties is [] || parties.Any(party => party.Trainer is null && FileOf(party.Data) == FileOf(job.Data)));
 
     private static string? FileOf(string data) =>
         Datasets.PlaceOf(Datasets.Canonical(data)) is { Length: > 0 } place ? Path.GetFullPath(place) : null;
@@ -76,21 +83,21 @@ internal sealed class LocalPlan
     /// Each run has new nodes. If the start file lies in a run's folder or among its checkpoints, they take over that run's logs of
     /// held-out rows, and so notice a changed split as a node that stays would.
     /// </summary>
-    private void InheritDraws()
+    public static void InheritDraws(JobValues job, LocalIdentities identities)
     {
-        if (!File.Exists(Job.Start))
+        if (!File.Exists(job.Start))
         {
             return;
         }
 
-        var folder = new FileInfo(Job.Start).Directory!;
+        var folder = new FileInfo(job.Start).Directory!;
         var runFolder = folder.Name == RunFiles.Checkpoints ? folder.Parent! : folder;
-        string earlierKeys = new LocalIdentities(Job, runFolder.FullName).KeyFolder;
+        string earlierKeys = new LocalIdentities(job, runFolder.FullName).KeyFolder;
         try
         {
             foreach (string log in Directory.GetFiles(earlierKeys, $"*{DrawLog.Extension}"))
             {
-                string inherited = Path.Combine(Identities.KeyFolder, Path.GetFileName(log));
+                string inherited = Path.Combine(identities.KeyFolder, Path.GetFileName(log));
                 if (!File.Exists(inherited))
                 {
                     File.Copy(log, inherited);

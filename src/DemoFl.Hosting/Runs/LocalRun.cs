@@ -8,7 +8,7 @@ namespace DemoFl.Hosting.Runs;
 /// A whole federation on this machine: one server process and the job's node processes, with keys and a roster of their own in the run folder.
 /// A <see cref="SmallRun"/> runs the same commands in this process. Leaves no process behind, however it ends.
 /// </summary>
-internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay display)
+internal sealed partial class LocalRun(JobValues job, RunOptions options, IRunDisplay display)
 {
     private static readonly TimeSpan ServerPatience = TimeSpan.FromSeconds(10);
 
@@ -27,7 +27,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
     public async Task<RunResult> ExecuteAsync(CancellationToken cancellation)
     {
-        if (job.Parties >= Many)
+        if (job.Parties >= Many && options.Simulation is null)
         {
             Say(new RunLine.Preparing(job.Parties));
         }
@@ -37,16 +37,29 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         var parties = CodeKey.Of(options.Resume ? job.WithInputsIn(options.Folder) : job) is { } code
             ? await trainers.StartAsync(job, code, start, cancellation)
             : await trainers.StartAsync(options.Parties, start, cancellation);
+        var started = options with { Parties = parties };
+        int exitCode = options.Simulation is null
+            ? await HostAsync(started, trainers.Failure, cancellation)
+            : await SimulateAsync(started, trainers.Failure, cancellation);
+        if (exitCode == ExitCode.Success)
+        {
+            trainers.NoteResult(_outcome.End?.Checkpoint);
+        }
+
+        return _outcome.Conclude(exitCode);
+    }
+
+    private async Task<int> HostAsync(RunOptions started, Task<CliException> trainerFailed, CancellationToken cancellation)
+    {
         _inProcess = SmallRun.FitsOneProcess(job, options) ? options.InProcess : null;
         if (_inProcess is not null)
         {
             TransportWarmUp.Begin();
         }
 
-        var plan = new LocalPlan(job, options with { Parties = parties });
+        var plan = new LocalPlan(job, started);
         _outcome.Names = plan.Names;
         using var server = Start(LocalPlan.ServerName, ServerArguments(plan), OnServerLine);
-        int exitCode;
         try
         {
             // The nodes start beside the server, and wait for its address.
@@ -55,7 +68,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 _nodes.Add(Start(node.Name, node.Arguments(address: null, options.Log), OnNodeLine));
             }
 
-            exitCode = await SuperviseAsync(server, plan.Leaders, trainers.Failure, cancellation);
+            return await SuperviseAsync(server, plan.Leaders, trainerFailed, cancellation);
         }
         finally
         {
@@ -67,13 +80,6 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 Say(end);
             }
         }
-
-        if (exitCode == ExitCode.Success)
-        {
-            trainers.NoteResult(_outcome.End?.Checkpoint);
-        }
-
-        return _outcome.Conclude(exitCode);
     }
 
     private async Task<int> SuperviseAsync(
@@ -276,6 +282,11 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             _address.TrySetResult(listening.Address);
         }
 
+        OnServerEvent(happened, line);
+    }
+
+    private void OnServerEvent(RunLine happened, string line)
+    {
         // The end is shown last, after the diagnostics that are still on their way from the nodes.
         if (_outcome.Take(happened) && happened is not RunLine.Finished)
         {

@@ -95,9 +95,14 @@ internal sealed class RunCheck
     private void CheckWithoutData(JobValues job, RunOptions options, string? report)
     {
         CheckPolicy(job, options);
-        if (new LocalLeaders(job, options).Problem() is { } unfit)
+        if (options.Simulation is null && (CommonKeys.TooManyNodes(job) ?? new LocalLeaders(job, options).Problem()) is { } unfit)
         {
             AddWrong(unfit);
+        }
+
+        foreach (string problem in Simulations.SimulationCheck.Problems(job, options))
+        {
+            AddWrong(problem);
         }
 
         string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];

@@ -26,6 +26,9 @@ internal sealed record RunOptions(
     /// <summary>Runs a command line in this process, for a <see cref="SmallRun"/>; null if every role needs a process of its own.</summary>
     public Func<string[], Task<int>>? InProcess { get; init; }
 
+    /// <summary>The options of a run without the protocol; null for one with it.</summary>
+    public Simulations.SimulationOptions? Simulation { get; init; }
+
     /// <summary>What is done to a leader, for a demonstration; null for nothing.</summary>
     public LeaderKill? Kill { get; init; }
 }

@@ -84,6 +84,13 @@ internal abstract class JobTask
     /// <exception cref="FormatException">The settings do not fit the files that they name.</exception>
     public virtual StudyPlan? PlanOf(JobValues values) => null;
 
+    /// <summary>The reason why the job cannot be simulated, as a clause that ends with what it needs; or null.</summary>
+    public virtual string? NeedOfProtocol(JobValues values) =>
+        HasModel ? null : $"task is {Name}, whose result depends on the nodes' disclosure checks";
+
+    /// <summary>Whether a round can commit without some of the parties that it has selected.</summary>
+    public virtual bool GoesOnWithoutSome(JobValues values) => false;
+
     /// <summary>Whether only the parties' own trainers know the model.</summary>
     public virtual bool NeedsTrainers(JobValues values) => false;
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Node.Sealing;
 using DemoFl.Sharing;
 

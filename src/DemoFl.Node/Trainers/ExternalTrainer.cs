@@ -44,7 +44,8 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
     private readonly RoundDiagnostics _diagnostics = new(logger);
     private readonly HashSet<string> _metricsOfJob = [];
-    private GrpcChannel _channel = address.Open();
+    private GrpcChannel? _channel;
+    private object? _opening;
     private JobTerms? _job;
     private TrainerRequests? _requests;
     private (RunId Run, Hash256 Model)? _lastCommit;
@@ -71,7 +72,10 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
     /// <summary>The hash of the newest committed model, or null.</summary>
     internal Hash256? LastModel => _lastCommit?.Model;
 
-    private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
+    /// <summary>Opened at its first use, because a trainer in this process needs none.</summary>
+    private GrpcChannel Channel => LazyInitializer.EnsureInitialized(ref _channel, ref _opening, address.Open);
+
+    private Trainer.TrainerClient Client => new(new GuardedInvoker(Channel));
 
     /// <summary>
     /// What a round leaves for training: all of its upload deadline but a tenth, at most 5 s, in which the update is masked and sent.
@@ -271,16 +275,10 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
     internal void Committed(RunId run, Hash256 model) => _lastCommit = (run, model);
 
     /// <summary>Another party's trainer at the same address. It uses this one's connection, and needs no disposing.</summary>
-    internal ExternalTrainer For(string other)
-    {
-        var trainer = new ExternalTrainer(other, address, logger, clock);
-        trainer._channel.Dispose();
-        trainer._channel = _channel;
-        return trainer;
-    }
+    internal ExternalTrainer For(string other) => new(other, address, logger, clock) { _channel = Channel };
 
     /// <summary>Closes the connection.</summary>
-    public void Dispose() => _channel.Dispose();
+    public void Dispose() => _channel?.Dispose();
 
     private static string? Difference(TrainerDescription description, JobTerms job)
     {
@@ -364,7 +362,7 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
         try
         {
             var request = new HealthCheckRequest { Service = ServiceName };
-            var health = await new Health.HealthClient(new GuardedInvoker(_channel)).CheckAsync(request, Options(CheckDeadline, cancellation));
+            var health = await new Health.HealthClient(new GuardedInvoker(Channel)).CheckAsync(request, Options(CheckDeadline, cancellation));
             return health.Status == HealthCheckResponse.Types.ServingStatus.Serving ? null : $"its health is {health.Status}";
         }
         catch (RpcException e) when (cancellation.IsCancellationRequested)

@@ -36,6 +36,12 @@ internal abstract record Question
     /// <summary>Whether a run in groups may ask this of only some of them.</summary>
     public virtual bool TakesAnyGroups { get; init; }
 
+    /// <summary>Whether the round only measures the updates, which the next one then sends.</summary>
+    internal bool Calibrates => this is TrainingQuestion { Details.Purpose: RoundPurpose.Calibration };
+
+    /// <summary>The step to take if the round cannot be completed; null if the run cannot do without it.</summary>
+    internal NextStep? Skipped => (this as TrainingQuestion)?.IfSkipped ?? (this as SubjectQuestion)?.IfSkipped;
+
     /// <summary>The number of parties to select from the eligible nodes.</summary>
     public abstract int PartiesOf(int eligible, CoordinatorRules rules);
 
@@ -47,4 +53,16 @@ internal abstract record Question
 
     /// <summary>The question again, after a round that has counted its contributors.</summary>
     internal virtual Question Counted(ContributorCount count) => this;
+
+    /// <summary>The question again, after a round that has yielded limits or a count of contributors in place of a result.</summary>
+    internal Question Repeated(ValueList<int> limits, ContributorCount? contributors)
+    {
+        var question = this;
+        if (question is TrainingQuestion { Details.Purpose: not RoundPurpose.Evaluation } training)
+        {
+            question = training.Rescaled(limits);
+        }
+
+        return contributors is null ? question : question.Counted(contributors);
+    }
 }

@@ -11,10 +11,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private const int MaxCappedRounds = 3;
 
     /// <summary>Failed attempts after which the run continues without an evaluation.</summary>
-    private const int EvaluationAttempts = 3;
-
-    /// <summary>Failed attempts after which a repeatable run draws other parties, because one of these may never answer.</summary>
-    private const int AttemptsPerDraw = 3;
+    public const int EvaluationAttempts = 3;
 
     /// <summary>Losses without a commit that count as one absence. Fewer can happen by chance in rounds of hours.</summary>
     private const int MaxLosses = 5;
@@ -71,9 +68,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     private TrainingQuestion? Training => (_next as NextStep.Ask)?.Question as TrainingQuestion;
 
-    private NextStep? IfSkipped => Training?.IfSkipped ?? (NextQuestion as SubjectQuestion)?.IfSkipped;
+    private NextStep? IfSkipped => NextQuestion?.Skipped;
 
-    private bool Calibrates => Training?.Details?.Purpose == RoundPurpose.Calibration;
+    private bool Calibrates => NextQuestion is { Calibrates: true };
 
     /// <summary>Parties without which the next round does not open. Where any group will do, those of one group suffice.</summary>
     public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere)
@@ -182,8 +179,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         nodes = [.. nodes.Where(node => !runParties.IsFixed || runParties.Includes(node.Node))];
         if (nodes.Count > 0 && !_fallsBack)
         {
-            string reason = $"the run uses solver sgd instead of lbfgs, because {nodes[0].Name} has a custom trainer";
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.SgdFallback(reason)));
+            effects.Add(new CoordinatorEffect.Report(RoundEvents.OfCustomTrainer(nodes[0].Name)));
         }
 
         _fallsBack = nodes.Count > 0;
@@ -194,13 +190,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
         _attemptsBeforeDraw = _draw is null ? _consecutiveAborts + Backoff.Outages : _attemptsBeforeDraw;
-        _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
-            ? new Round((ulong)index + ((ulong)((_consecutiveAborts + Backoff.Outages) / AttemptsPerDraw) << 32))
-            : Calibrates ? LastRound.Next : LastRound;
+        _draw ??= RoundDraws.NumberFor(rules, Question, LastRound, _consecutiveAborts + Backoff.Outages);
         var named = Question.Exactly;
 
-        // A draw of its own per round: a resumed run selects what an uninterrupted one would have.
-        var randomness = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
+        var randomness = RoundDraws.RandomnessOf(rules, _draw.Value);
         var draw = new PartyDraw(randomness, eligible, objects, _attemptsBeforeDraw);
         var selected = named.IsEmpty ? runParties.Select(Question, draw, effects).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
@@ -299,7 +292,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
     }
 
-    private static NextStep.End RefusedBy(IEnumerable<CoordinatorEvent.Refused> refusals, Func<NodeId, string> nameOf)
+    /// <summary>The outcome of a run whose rounds keep failing.</summary>
+    public static NextStep.End EndAfter(int aborts, string lastReason) =>
+        new(false, $"{aborts} rounds in a row were aborted, the last because {lastReason}");
+
+    /// <summary>The outcome of a run whose parties refuse it.</summary>
+    public static NextStep.End RefusedBy(IEnumerable<CoordinatorEvent.Refused> refusals, Func<NodeId, string> nameOf)
     {
         var shown = refusals
             .GroupBy(refusal => refusal.Reason, refusal => nameOf(refusal.Node))
@@ -337,16 +335,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         _losses = 0;
         _next = commit.Next;
         int parties = round.IntersectionCount;
-        if (round.Spec is RoundSpec { Details: { Purpose: RoundPurpose.Evaluation, Index: var index } })
-        {
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Evaluated(commit.Round, index, parties, commit.Totals)));
-        }
-        else
-        {
-            CommittedRounds++;
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Committed(
-                commit.Round, round.Spec.Participants.Length, parties, commit.Totals, round.Age(now))));
-        }
+        CommittedRounds += round.Spec.EvaluatesModel ? 0 : 1;
+        effects.Add(new CoordinatorEffect.Report(RoundEvents.OfCommit(round.Spec, parties, commit.Totals, round.Age(now))));
 
         if (commit.Notice is { } notice)
         {
@@ -366,29 +356,21 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             _next = runParties.Bind(afterEvaluation);
         }
 
-        if (Training is { Details.Purpose: not RoundPurpose.Evaluation } question)
+        if (NextQuestion is { } question)
         {
-            _next = new NextStep.Ask(question.Rescaled(limits));
-        }
-
-        if (round.Rescaled?.Contributors is { } count && NextQuestion is { } repeated)
-        {
-            _next = new NextStep.Ask(repeated.Counted(count));
+            _next = new NextStep.Ask(question.Repeated(limits, round.Rescaled?.Contributors));
         }
 
         if (spec is RoundSpec { Purpose: RoundPurpose.Update })
         {
-            const string Reason = "an update exceeded the fixed-point range, so the round is repeated with a wider one";
-            Aborted(new CoordinatorEvent.Aborted(spec.Round, Reason) { IsOverflow = true }, counts: true, quoted: [], effects);
+            Aborted(RoundEvents.OfOverflow(spec.Round), counts: true, quoted: [], effects);
             return;
         }
 
         // To the journal the round changed nothing; to nodes it succeeded.
         _consecutiveAborts = 0;
         effects.Add(new CoordinatorEffect.Journal(new JournalEntry.RoundAborted(spec.Round, "calibration")));
-        bool isCount = spec is not RoundSpec { Purpose: RoundPurpose.Calibration };
-        var calibrated = new CoordinatorEvent.Calibrated(spec.Round, parties, round.Age(now)) { IsCount = isCount };
-        effects.Add(new CoordinatorEffect.Report(calibrated));
+        effects.Add(new CoordinatorEffect.Report(RoundEvents.OfMeasurement(spec, parties, round.Age(now))));
         effects.Add(new CoordinatorEffect.Broadcast(
             new ServerMessage.RoundCommitted(spec.Round, spec.Content, parties, new RoundTotals(0, 0, 0, 0, 0))));
     }
@@ -404,8 +386,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var instead = Question.Without?.Then as NextStep.Ask;
         if ((counts || instead is not null) && (++_consecutiveAborts >= rules.MaxConsecutiveAborts || _cappedRounds >= MaxCappedRounds))
         {
-            string outcome = $"{_consecutiveAborts} rounds in a row were aborted, the last because {reason}";
-            GoOnWith(instead ?? (NextStep)new NextStep.End(false, outcome) { QuotedRefusals = quoted });
+            var outcome = EndAfter(_consecutiveAborts, reason) with { QuotedRefusals = quoted };
+            GoOnWith(instead ?? (NextStep)outcome);
         }
     }
 

@@ -32,16 +32,21 @@ internal sealed class SplitMix64(ulong seed)
     }
 
     /// <summary><paramref name="count"/> different elements in the order drawn (partial Fisher-Yates).</summary>
-    public T[] Draw<T>(IReadOnlyList<T> from, int count)
+    public T[] Draw<T>(IReadOnlyList<T> from, int count) => Array.ConvertAll(DrawPositions(from.Count, count), position => from[position]);
+
+    /// <summary>The same for the positions 0 to <paramref name="total"/> - 1, of which it stores only those that it has moved.</summary>
+    public int[] DrawPositions(int total, int count)
     {
-        T[] pool = [.. from];
+        var moved = new Dictionary<int, int>();
+        int[] drawn = new int[count];
         for (int i = 0; i < count; i++)
         {
-            int j = i + Below(pool.Length - i);
-            (pool[i], pool[j]) = (pool[j], pool[i]);
+            int j = i + Below(total - i);
+            drawn[i] = moved.GetValueOrDefault(j, j);
+            moved[j] = moved.GetValueOrDefault(i, i);
         }
 
-        return pool[..count];
+        return drawn;
     }
 
     /// <summary>Likewise where some are likelier than others, in proportion to their weights (Efraimidis and Spirakis 2006); those of weight 0 come last.</summary>

@@ -1,6 +1,7 @@
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
+using DemoFl.Hosting.Simulations;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
@@ -14,11 +15,19 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
     private readonly Trainers _trainers = new(call, parties) { AcceptsFailures = options.AcceptFailures, TakeTurns = !options.Parallel };
     private string? _sealedModel;
 
+    /// <summary>Whether the run leaves out the protocol.</summary>
+    public bool Simulates { get; init; }
+
     public async Task<FederationResult> RunAsync(JobOptions given)
     {
         if (options is { Resume: true, Folder: null })
         {
             throw new CliException("--resume needs the --folder of the run to continue.");
+        }
+
+        if (!Simulates && options.Dropout != 0)
+        {
+            throw new CliException("--dropout is set, but only a simulation drops parties. Leave it out, or call SimulateAsync.");
         }
 
         using var folder = new WorkFolder(options.Folder);
@@ -27,7 +36,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         {
             var (job, run) = Read(given, folder.Path);
             var outcome = new LocalOutcome(job, run);
-            int exitCode = await HostAsync(job, run, outcome);
+            int exitCode = Simulates ? await SimulateAsync(job, run, outcome) : await HostAsync(job, run, outcome);
             return ResultOf(job.Task, outcome.Conclude(exitCode));
         }
         catch when (isNew && Directory.Exists(folder.Path) && !RunPlace.HoldsRun(folder.Path))
@@ -47,7 +56,8 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             start.Save(startFile);
         }
 
-        var (job, local) = LocalParties.Read(given.File, set, [.. parties.Select(party => $"{party.Name}={party.Data}")], [], folder);
+        string[] data = [.. parties.Select(party => $"{party.Name}={party.Data}")];
+        var (job, local) = LocalParties.Read(given.File, set, data, [], folder, Simulates);
         if (Jobs.CodeKey.IsSetIn(job.Texts))
         {
             throw new CliException("code is set, and a run in this process starts no Python. Rehearse the job with `demofl run`.");
@@ -64,6 +74,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
         )
         {
             Parties = local,
+            Simulation = Simulates ? new SimulationOptions { Dropout = options.Dropout, OwnTrainers = _trainers.ByParty } : null,
             Spares = OptionValues.InRange("--spares", options.Spares, 0, LocalLeaders.MaxSpares),
         };
         job = LocalPlan.WithDefaults(job, run);
@@ -122,12 +133,7 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             SharesTestTable = plan.SharesTestTable,
         };
 
-        // The hosts share a sink, from which the outcome gets what child processes would forward.
-        DiagnosticSink.Current = new DiagnosticSink(diagnostic =>
-        {
-            outcome.Take(diagnostic);
-            call.Sink.Add(diagnostic);
-        });
+        DiagnosticSink.Current = SinkOfHosts(outcome);
         using var over = new CancellationTokenSource();
         var running = new List<Task> { WatchAsync(outcome, events, over.Token) };
         var lines = new EventLines(line => OnServer((RunLine)line, outcome, events));
@@ -149,6 +155,30 @@ internal sealed class InProcessRun(LibraryCall call, Party[] parties, LocalRunOp
             await _trainers.IdleAsync();
         }
     }
+
+    private async Task<int> SimulateAsync(JobValues job, RunOptions run, LocalOutcome outcome)
+    {
+        outcome.Names = SimulatedParties.NamesOf(job, run);
+        var events = new RunEvents(call, job.Task, outcome.Names);
+        DiagnosticSink.Current = SinkOfHosts(outcome);
+        try
+        {
+            var lines = new EventLines(line => OnServer((RunLine)line, outcome, events));
+            return await new Simulation(job, run, lines).RunAsync(call.Token);
+        }
+        finally
+        {
+            await _trainers.IdleAsync();
+        }
+    }
+
+    /// <summary>The hosts share a sink, from which the outcome gets what child processes would forward.</summary>
+    private DiagnosticSink SinkOfHosts(LocalOutcome outcome) =>
+        new(diagnostic =>
+        {
+            outcome.Take(diagnostic);
+            call.Sink.Add(diagnostic);
+        });
 
     private async Task HostNodeAsync(LocalNode node, Uri server, CancellationToken over)
     {

@@ -2,7 +2,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.Sdk;
 
-/// <summary>The options of <see cref="Federation.RunAsync"/>.</summary>
+/// <summary>The options of <see cref="Federation.RunAsync"/> and <see cref="Federation.SimulateAsync"/>.</summary>
 public sealed class LocalRunOptions
 {
     /// <summary>The folder for the journal, checkpoints and report; null for a temporary one that the call deletes.</summary>
@@ -16,6 +16,9 @@ public sealed class LocalRunOptions
 
     /// <summary>Lets a trainer's failure only drop its party from that round. By default it ends the run.</summary>
     public bool AcceptFailures { get; set; }
+
+    /// <summary>Only in a simulation: the probability that a selected party misses a training round, from 0 to below 1.</summary>
+    public double Dropout { get; set; }
 
     /// <summary>The number of nodes without data, which only lead.</summary>
     public int Spares { get; set; }
@@ -48,6 +51,7 @@ public sealed class LocalRunOptions
             [WarningPolicy.FailFlag] = NameOf(nameof(FailOnWarning)),
             ["--folder"] = NameOf(nameof(Folder)),
             ["--resume"] = NameOf(nameof(Resume)),
+            ["--dropout"] = NameOf(nameof(Dropout)),
             ["--spares"] = NameOf(nameof(Spares)),
             ["--http-port"] = NameOf(nameof(HttpPort)),
             ["--min-leaders"] = NameOf(nameof(MinLeaders)),

@@ -194,7 +194,8 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         }
     }
 
-    private static TrainerAddress AddressOf(string text)
+    /// <exception cref="CliException">The text is no trainer's address.</exception>
+    public static TrainerAddress AddressOf(string text)
     {
         try
         {

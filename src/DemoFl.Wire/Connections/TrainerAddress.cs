@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using DemoFl.Wire;
@@ -69,6 +70,25 @@ internal sealed record TrainerAddress
         options.MaxReceiveMessageSize = maxMessageBytes;
         options.MaxSendMessageSize = maxMessageBytes;
         return GrpcChannel.ForAddress(_uri, options);
+    }
+
+    /// <summary>A blocking connection without gRPC.</summary>
+    /// <exception cref="SocketException">Nobody listens there.</exception>
+    internal Socket Connect()
+    {
+        var socket = _path is null
+            ? new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
+            : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Connect(_path is null ? new DnsEndPoint(_uri.IdnHost, _uri.Port) : new UnixDomainSocketEndPoint(_path));
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     private static async Task<Stream> ConnectAsync(string path, CancellationToken cancellation)

@@ -4,7 +4,7 @@
     result = demofl.run(trainers, rounds=10)
 
 :func:`run` runs a federation on this machine. Across machines, each data owner calls :func:`join`, and an analyst submits jobs through
-:func:`connect`. All three start the program ``demofl``, which does the masking and the networking.
+:func:`connect`. All three start the program ``demofl``, which does the masking and the networking. :func:`simulate` leaves both out.
 
 A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.lightning`, :mod:`demofl.scikit`,
 :mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
@@ -17,7 +17,7 @@ For a method of your own, mark *site functions* with :func:`summed` or :func:`re
 import importlib as _importlib
 
 from . import arrays, client, scaling, trees
-from .local import describe, run
+from .local import describe, run, simulate
 from .baseline import run_alone
 from .partitions import partition
 from .projects import Project
@@ -41,8 +41,8 @@ __all__ = [
     "AddressError", "Diagnostic", "Error", "Evaluation", "FailedOnWarning", "GradientSum", "Job", "JobRefused", "Node", "Plan", "Project",
     "RemoteJob", "Result", "Round", "RunWarning", "Scores", "Server", "Service", "SiteFault", "SiteFunctionError", "Sites", "Strategy",
     "Trainer", "TrainingCancelled", "Update", "category", "column", "connect", "describe", "formula", "join", "kept", "numbers",
-    "one_of", "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "start", "summed", "table", "trees",
-    "unchecked", "workspace", "DataService", "data_service",
+    "one_of", "partition", "plain_name", "released", "rng", "run", "run_alone", "scaling", "serve", "simulate", "start", "summed",
+    "table", "trees", "unchecked", "workspace", "DataService", "data_service",
 ]
 
 

@@ -112,6 +112,7 @@ def _class(name):
 Tensor = _class("demofl.v1.Tensor")
 DescribeRequest = _class("demofl.v1.DescribeRequest")
 TrainerDescription = _class("demofl.v1.TrainerDescription")
+TrainHeader = _class("demofl.v1.TrainHeader")
 TrainRequest = _class("demofl.v1.TrainRequest")
 TrainSummary = _class("demofl.v1.TrainSummary")
 Metric = _class("demofl.v1.Metric")

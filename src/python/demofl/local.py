@@ -20,6 +20,7 @@ from ._local.job import complete_job, load_final_model, track_models
 from ._local.parties import by_name, parties_of
 from ._local.process import run_program
 from ._local.simulated import warn_if_forking
+from ._local.simulation_host import SimulationHost
 from ._records import diagnostic_of
 from ._serving.hosting import Host, is_table
 from ._warnings import JobWarnings, Notice, sent_to
@@ -110,11 +111,49 @@ def run(
     A second run continues from there, and warns unless you pass that trainer as ``start=``.
     With trainers, the job defaults to ``model: external``, ``evaluate: false`` and ``upload-deadline: 24h``.
     """
-    issued = JobWarnings(fail_on_warning, ignore_warnings)
+    return _play(
+        LocalHost, parties, job, {**settings, "evaluate": evaluate, "strategy": strategy}, folder=folder, resume=resume, progress=progress,
+        callbacks=callbacks, on_event=on_event, parallel=parallel, accept_failures=accept_failures, verbose=verbose, trainer=trainer,
+        executor=executor, options={"spares": spares or None, **(options or {})}, issued=JobWarnings(fail_on_warning, ignore_warnings))
+
+
+def simulate(
+    parties: Union[Iterable[Any], Mapping[str, Any], int, None] = None, job: JobLike = None, *, folder: Optional[PathLike] = None,
+    resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
+    parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
+    evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None,
+    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, dropout: float = 0.0,
+    fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (), **settings: Any,
+) -> Result:
+    """Computes the models of :func:`run` quickly, without a server, nodes or masks. Raises :class:`Error`.
+
+    It protects nothing, so use it for experiments on data that you hold yourself. It takes jobs of training and trees, and the arguments
+    of :func:`run` apart from ``spares``. ``options`` are those of ``demofl simulate``. A job key that only the protocol reads, such as a
+    deadline, is refused. A party's trainer or table is first checked against the job when a round selects it.
+
+    dropout
+        The probability that a selected party misses a training round. The job's ``seed`` decides which ones do. A round that is left
+        with fewer than ``k_min`` parties is repeated.
+
+    The result has each party's figures in :attr:`Result.party_history`. The bytes in its report are those that a server would have carried.
+    """
+    return _play(
+        SimulationHost, parties, job, {**settings, "evaluate": evaluate, "strategy": strategy}, folder=folder, resume=resume,
+        progress=progress, callbacks=callbacks, on_event=on_event, parallel=parallel, accept_failures=accept_failures, verbose=verbose,
+        trainer=trainer, executor=executor, options={"dropout": dropout or None, **(options or {})},
+        issued=JobWarnings(fail_on_warning, ignore_warnings))
+
+
+def _play(
+    make_host: Callable[..., LocalHost], parties: Any, job: JobLike, settings: Mapping[str, Any], *, folder: Optional[PathLike],
+    resume: bool, progress: bool, callbacks: Sequence[Callback], on_event: Optional[Listener], parallel: bool, accept_failures: bool,
+    verbose: bool, trainer: Optional[Callable[[int], Any]], executor: Optional[Executor], options: Mapping[str, Any], issued: JobWarnings,
+) -> Result:
+    """A run or a simulation, as the host decides."""
     issued.prints_notes = progress or verbose
     if resume and folder is None:
         raise ValueError("resume=True needs the folder= of the run to continue")
-    keys = keys_of(job, {**settings, "evaluate": evaluate, "strategy": strategy})
+    keys = keys_of(job, settings)
     evaluator = keys["evaluate"] if callable(keys.get("evaluate")) else None
     if evaluator is not None:
         keys["evaluate"] = False
@@ -126,7 +165,7 @@ def run(
         all_parties = parties_of(parties, keys, trainer, executor)
 
     with run_folder(folder) as path:
-        host = LocalHost(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued)
+        host = make_host(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued)
         # The host closes first, so no node calls a trainer any more when `afterwards` closes.
         with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
             warn_if_forking(executor)
@@ -147,10 +186,9 @@ def run(
             experiment.keys = {} if is_path(job) else keys
             if resume:
                 experiment.catch_up()
-            options = experiment.options({"spares": spares or None, **(options or {})})
-            run_options = flags({**options, "folder": path, "resume": bool(resume)})
+            run_options = flags({**experiment.options(options), "folder": path, "resume": bool(resume)})
             job_options = job_arguments(job, keys, path, host.first_trainer)
-            command = ["run", *job_options, *party_options, *run_options, *FOLLOW]
+            command = [host.command, *job_options, *party_options, *host.options, *run_options, *FOLLOW]
 
             # The program runs the server and the nodes, which call the trainers in the host's threads.
             track_models(host, keys.get("start"), path)

@@ -135,10 +135,22 @@ class Result:
         return _table(["round", *names], ([step, *map(metrics.get, names)] for step, metrics in sorted(history.steps.items())))
 
     @property
+    def party_history(self) -> Table:
+        """After a simulation, each party's own figures: one row per ``round`` and ``party``, with the columns of :attr:`history`.
+
+        It has no rows after a run, in which secure aggregation hides them, nor for trees or with an ``epsilon``.
+        """
+        rows: Dict[Any, Dict[str, Any]] = {}
+        for row in map(json.loads, self._read("parties.jsonl").splitlines()):
+            rows.setdefault((row["round"], row["party"]), {}).update(row)
+        names = list(dict.fromkeys(["round", "party", *(name for row in rows.values() for name in row)]))
+        return _table(names, ([*map(rows[key].get, names)] for key in sorted(rows)))
+
+    @property
     def sampled(self) -> Dict[int, List[str]]:
         """The names of the parties whose updates each training round averaged, by the rounds of :attr:`history`.
 
-        It is empty unless the job has a ``fraction``. The parties of ``trainer=`` are ``node-001`` for the index 0, and so on.
+        It is empty without a ``fraction`` or a ``dropout``. The parties of ``trainer=`` are ``node-001`` for the index 0, and so on.
         """
         training = [row for row in self.report.get("rounds") or [] if not row.get("stage") and not row.get("subject")]
         return {step_of(row): row["sampled"] for row in training if "sampled" in row}

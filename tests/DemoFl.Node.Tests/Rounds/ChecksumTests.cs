@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Rounds;
+using DemoFl.Learning;
 using DemoFl.Node.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Wire;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DemoFl.Learning;
 using DemoFl.Node.Rounds;
 using DemoFl.Sharing;
 

@@ -16,6 +16,8 @@ internal sealed class LedgerTask : TrainingTask
 
     public override bool Runs(JobValues values) => values.IsLedger;
 
+    public override string? NeedOfProtocol(JobValues values) => "layout is ledger, whose result depends on the parties' consensus";
+
     public override Declaration DeclarationOf(JobValues values) =>
         CostOf(values) is null ? PeerDeclarations.Ledger : PeerDeclarations.NoisyLedger;
 

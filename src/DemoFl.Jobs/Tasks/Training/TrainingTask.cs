@@ -35,6 +35,8 @@ internal class TrainingTask : JobTask
 
     public override bool NeedsTrainers(JobValues values) => values.Model == TrainingPlan.ExternalModel;
 
+    public override bool GoesOnWithoutSome(JobValues values) => values.Rule.Groups == 0 && values.Selected() > values.KMin;
+
     public override string? ConsentFor(JobValues values) => null;
 
     public override Declaration DeclarationOf(JobValues values) =>

@@ -40,6 +40,9 @@ internal sealed class TreesTask : JobTask
 
     public override bool HasFixedWidth(JobValues values) => true;
 
+    public override string? NeedOfProtocol(JobValues values) =>
+        values.IsCoopetitive || values.Get(TreeKeys.IsSealed) ? "these trees are grown by a computation among the leaders" : null;
+
     public override string? ConsentFor(JobValues values)
     {
         if (values.Get(TreeKeys.IsSealed))

@@ -1,16 +1,11 @@
-using System.Security.Cryptography;
-using DemoFl.Privacy;
+using DemoFl.Learning.Direct;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>
-/// Simulates <see cref="PrivateTraining"/> in process, without masks or leaders, to measure the effect of its noise. Thread-safe.
-/// </summary>
+/// <summary>Runs <see cref="PrivateTraining"/> without the protocol, to measure the effect of its noise. Thread-safe.</summary>
 internal static class PrivateRehearsal
 {
-    private const int BytesAhead = 4096;
-
     /// <summary>Returns the trained parameters.</summary>
     /// <param name="model">The model architecture.</param>
     /// <param name="start">The initial parameters.</param>
@@ -29,42 +24,40 @@ internal static class PrivateRehearsal
         CancellationToken cancellation = default
     )
     {
-        var rounds = new PrivateRounds(model, terms);
-        var noise = new DiscreteGaussian(terms.Deviation);
-        var draws = new RandomDraws(RandomNumberGenerator.Fill, BytesAhead);
-        float[] parameters = start.ToArray();
-        for (var round = new Round(1); round.Value <= (ulong)terms.Rounds; round = round.Next)
-        {
-            long[] sum = parties.AsParallel().WithCancellation(cancellation).Select(rows => AnswerOf(round, rows)).Aggregate(Sum);
-            for (int i = 0; i < sum.Length; i++)
-            {
-                for (int source = 0; source < sources; source++)
-                {
-                    sum[i] += noise.Draw(draws);
-                }
-            }
-
-            rounds.Take(round, sum, rate, sources, parameters);
-        }
-
-        return parameters;
-
-        long[] AnswerOf(Round round, Dataset rows)
-        {
-            long[] answer = new long[rounds.Length];
-            rounds.AddTo(round, parameters, rows, answer, cancellation);
-            return answer;
-        }
+        var rules = RulesOf(model, terms, rate, sources);
+        var subject = new PrivateTraining(rules, model);
+        var training = UnstoredRun.TrainAsync(rules, subject, start.ToArray(), new Owners(model, parties), cancellation);
+        return training.GetAwaiter().GetResult();
     }
 
-    private static long[] Sum(long[] one, long[] other)
-    {
-        long[] sum = new long[one.Length];
-        for (int i = 0; i < sum.Length; i++)
+    /// <summary>Private training reads only the rate, the noise and the number of leaders.</summary>
+    private static CoordinatorRules RulesOf(Model model, NoiseTerms terms, double rate, int leaders) =>
+        new(
+            Run: default,
+            leaders,
+            ElectionMode.Appointed,
+            ElectionWindow: default,
+            KeyDeadline: default,
+            MinimumNodes: 1,
+            Fraction: 1,
+            KMin: 1,
+            Layout.Masked,
+            new EncodingRules(RingBits: 64, Clip: 1, MaxSampleCount: 1, LossFractionBits: 0, MinClip: 1, MaxClip: 1),
+            new TrainingPlan(model.Name, model.Layout.Length, Epochs: 1, BatchSize: 1, rate, Momentum: 0, WeightDecay: 0, Seed: 0),
+            UploadDeadline: default,
+            CloseDeadline: default,
+            terms.Rounds
+        )
         {
-            sum[i] = one[i] + other[i];
-        }
+            Noise = terms,
+        };
 
-        return sum;
+    private sealed class Owners(Model model, IReadOnlyList<Dataset> rows) : DirectParties
+    {
+        public override int Count => rows.Count;
+
+        public override string NameOf(int party) => $"party-{party + 1}";
+
+        public override IPartySubject SubjectOf(int party, RoundOrder order) => new PrivateParty(model, rows[party]);
     }
 }

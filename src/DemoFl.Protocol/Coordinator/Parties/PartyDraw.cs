@@ -20,8 +20,9 @@ internal sealed record PartyDraw(SplitMix64 Randomness, IReadOnlyList<Member> El
         return willing.Length < rules.KMin ? sample : Drawn(question, willing, Math.Min(sample.Length, willing.Length));
     }
 
-    private Member[] Drawn(Question question, IReadOnlyList<Member> from, int count) =>
-        question.Weights is { IsEmpty: false } weights
-            ? Randomness.Draw(from, count, m => weights.GetValueOrDefault(m.Node, 1))
-            : Randomness.Draw(from, count);
+    private Member[] Drawn(Question question, IReadOnlyList<Member> from, int count)
+    {
+        int[] positions = RoundDraws.Sample(Randomness, question, from.Count, count, position => from[position].Node);
+        return Array.ConvertAll(positions, position => from[position]);
+    }
 }

@@ -72,13 +72,16 @@ internal sealed class PartyNotices(CoordinatorRules rules, Membership members)
     }
 
     /// <summary>Passes on a party's warning, and tells neither which parties have sent it nor how many.</summary>
-    public void OfSeenRows(List<CoordinatorEffect> effects)
+    public void OfSeenRows(List<CoordinatorEffect> effects) => Warn(SeenRows(), effects);
+
+    /// <summary>The warning that a party's held-out rows may have trained the model.</summary>
+    public static Diagnostic SeenRows()
     {
         const string Text =
             "at least one site does not evaluate the model, which may have been trained on the rows or persons that it now holds out. "
             + "The cause is a changed table, filter or target, or repeated persons without a schema. "
             + "For metrics of all sites, train a new model with a schema and without start";
-        Warn(TrainingCodes.EvaluationWithheld.Of("seen rows", Text), effects);
+        return TrainingCodes.EvaluationWithheld.Of("seen rows", Text);
     }
 
     private void Notify(Member member, PartyRecord record, List<CoordinatorEffect> effects)

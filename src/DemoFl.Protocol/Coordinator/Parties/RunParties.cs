@@ -16,7 +16,7 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
 
     private static readonly NextStep.End Overdue = new(false, "a party was absent for longer than party-deadline");
 
-    private static readonly NextStep.End SeenTestRows = new(
+    public static readonly NextStep.End SeenTestRows = new(
         false,
         "the table's held-out rows have changed since the start model was trained, so the server would evaluate it on rows that it may "
             + "have seen. Start a new run with evaluate set to false, or with the earlier table, or without start"

@@ -22,11 +22,14 @@ from .resumed_strategy import ResumedStrategy
 from .simulated import Maker, Shipped
 
 _WAITING_CALLS = 32
-_CONCURRENT_CALLS = 1024
+CONCURRENT_CALLS = 1024
 
 
 class LocalHost(Host):
     """A host whose trainers may also work on an executor, or be made for each call."""
+
+    command = "run"
+    """The program's command whose parties it serves."""
 
     def __init__(
         self, *, parallel: bool = True, accept_failures: bool = True, executor: Optional[Executor] = None,
@@ -41,6 +44,8 @@ class LocalHost(Host):
         self._executor = executor
         self._strategy_failures: List[Exception] = []
         self._first_made: Any = None
+        self.options: List[str] = []
+        """The command's options that lead to this host, apart from those of the parties."""
 
     @property
     def first_trainer(self) -> Any:
@@ -63,7 +68,7 @@ class LocalHost(Host):
         """One ``trainer:ADDRESS`` for all these parties, by name."""
         services = {name: self._service_of(served, name, self.held) for name, served in stand_ins.items()}
         # A call that waits for its turn in a thread already holds a model. A party's next call may overlap its cancelled one.
-        threads = min(2 * len(services) + 1, _CONCURRENT_CALLS) if self._calls_overlap else _WAITING_CALLS
+        threads = min(2 * len(services) + 1, CONCURRENT_CALLS) if self._calls_overlap else _WAITING_CALLS
         self.callback(self._release, services.values(), self.trainers, self.held)
         return self._serve(Router(services), threads)
 

@@ -10,7 +10,7 @@ import os
 from concurrent.futures import Executor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Callable, Dict, Iterable, List, Mapping, Sequence, Union
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Mapping, Sequence, Union
 
 from .._command.settings import is_path
 from .._hooks import HasLocalTensors, KeepsState, TakesKeys, model_of, needs_state_file, supports
@@ -19,6 +19,7 @@ from .._serving.job_states import JobStates
 from .._serving.resumed_party import ResumedParty
 from ..results import Result
 from .host import LocalHost
+from .simulated import Maker
 
 
 @dataclass(frozen=True)
@@ -181,12 +182,29 @@ class MadeParties(Parties):
     def offer(self, host: LocalHost, folder: Path) -> List[str]:
         make = functools.partial(_make_trainer, self._function, self._count, self._keys)  # an executor's workers get it pickled
         self._maker = host.maker(make, folder, self._function, self._count)
-        address = host.offer_all({default_name(index): self._maker.party(index) for index in range(self._count)})
+        address = host.offer_all(_MadeByName(self._maker, self._count))
         return [f"--trainer={address.removeprefix('trainer:')}"]
 
     def finish(self, result: Result) -> None:
         self._maker.finish(default_name(0))
         self._maker.states.note_result(lambda: result.model)
+
+
+class _MadeByName(Mapping[str, Any]):
+    """The stand-ins of made parties, each of which exists only once it is looked up."""
+
+    def __init__(self, maker: Maker, count: int) -> None:
+        self._maker = maker
+        self._count = count
+
+    def __getitem__(self, name: str) -> Any:
+        return self._maker.party(int(name.removeprefix("node-")) - 1)
+
+    def __iter__(self) -> Iterator[str]:
+        return map(default_name, range(self._count))
+
+    def __len__(self) -> int:
+        return self._count
 
 
 def _make_trainer(function: Callable[[int], Any], count: int, keys: List[str], index: int) -> Any:

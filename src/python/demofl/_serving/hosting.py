@@ -73,7 +73,7 @@ class Host(contextlib.ExitStack):
         self._calls_overlap = parallel
         """If not, each call holds the turn from its start to its end."""
         self._accept_failures = accept_failures
-        self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
+        self.failures: List[Tuple[str, str, BaseException]] = []  # party, step and exception
         self._numbers = itertools.count(1)
         self._frame_names: Dict[str, str] = {}  # by the path of the copy
         self._deadline = 0.0

@@ -1,10 +1,9 @@
 using System.Buffers.Binary;
-using System.Security.Cryptography;
-using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Sharing;
 
-namespace DemoFl.Node.Rounds;
+namespace DemoFl.Learning;
 
 /// <summary>
 /// The discrete Gaussian noise that this leader adds to its round sum. Each leader adds the full amount, so the others cannot reduce it by
@@ -48,7 +47,7 @@ internal sealed class LeaderNoise
     private static (RingVector Vector, RingVector Lanes) Draw(RoundOrder order, DiscreteGaussian noise)
     {
         var vector = new RingVector((RingWidth)order.RingBits, order.Length);
-        var draws = new RandomDraws(RandomNumberGenerator.Fill, Ahead);
+        var draws = new RandomDraws(RoundRandomness.Open(), Ahead);
         for (int i = 0; i < order.Length; i++)
         {
             BinaryPrimitives.WriteInt64LittleEndian(vector.Bytes[(i * sizeof(long))..], noise.Draw(draws));
