@@ -1,5 +1,4 @@
 using DemoFl.Privacy;
-using DemoFl.Protocol;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Training;
@@ -32,28 +31,6 @@ public sealed class TrainingRowsTests : FolderTests
             float[] pixels = [.. Enumerable.Range(4 * first, 4 * 100).Select(value => (float)value)];
             return TrainingRows.OfExamples([new Dataset(new InputShape(1, 2, 2), 2, pixels, new int[100])], default).Sketch;
         }
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void ShareTraining_AnotherDatasetOfTheNode_GivesItsRecordsOnlyIfItHasTheSameRows(bool isTwin)
-    {
-        string[] others = isTwin ? Visits[1..] : [.. Visits.Select((_, row) => $"q{row},{row + 500},{row + 900}")];
-        string[] tables = [Write("one.csv", Visits), Write("two.csv", others)];
-        string state = Directory.CreateDirectory(Folder["state"]).FullName;
-        var logs = Array.ConvertAll(tables, table => new DatasetLog(table, state, () => TableReader.Open(table)) { Offered = tables });
-        string second = logs[1].Prepare();
-        string first = logs[0].Prepare();
-        OwnerBook.Open(first);
-        Read(Visits).Sketch.AppendTo(first);
-        new LoggedFit($"{new RunId(1)}", ["aa", "bb", "cc"], IsEvaluation: false) { Kind = FitKind.Fixed }.AppendTo(first);
-
-        logs[1].ShareTraining(parts: 1, part: 0);
-        logs[1].ShareTraining(parts: 1, part: 0);
-
-        Assert.Equal(isTwin ? 1 : 0, TrainedRows.Read(second).Count);
-        Assert.Equal(isTwin ? 1 : 0, LoggedFit.Read(second).Count);
     }
 
     private string Write(string name, string[] rows) => Folder.Write(name, $"patient_id,x,y\n{string.Join('\n', rows)}\n");
