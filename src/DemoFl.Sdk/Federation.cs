@@ -117,7 +117,11 @@ public static class Federation
             IgnoredCodes = [.. options.IgnoreWarnings],
             FailsOnWarning = options.FailOnWarning,
         };
-        return call.RunAsync(() => new InProcessRun(call, all, options) { Simulates = simulates }.RunAsync(job), progress, cancellationToken);
+        return call.RunAsync(
+            () => new InProcessRun(call, all, options) { Simulates = simulates }.RunAsync(job),
+            progress,
+            cancellationToken
+        );
     }
 
     private static T OptionsOf<T>(IServiceProvider provider, string name) => provider.GetRequiredService<IOptionsMonitor<T>>().Get(name);

@@ -135,10 +135,10 @@ public sealed class ArchitectureTests
     {
         string[] shared =
         [
-            "WaitAt", "get_Absent", "get_AwaitsQuestion", "get_Away", "get_CodeTerms", "get_EndsCall", "get_IsOnlyRollCall",
-            "get_SettleAfter", "get_TooSmall", "set_Away", "set_Code", "set_CodeTerms", "set_EndsRun",
-            "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited", "set_IsBestByGiven", "set_IsWide", "set_NeedsEverySite",
-            "set_SettleAfter", "set_SharesTestRows", "set_Sites", "set_TooSmall",
+            "After", "Repeated", "ToEvent", "WaitAt", "WithSgd", "get_Absent", "get_AwaitsQuestion", "get_Away", "get_Calibrates",
+            "get_CodeTerms", "get_EndsCall", "get_EndsRun", "get_IsOnlyRollCall", "get_SettleAfter", "get_Skipped", "get_TooSmall",
+            "set_Away", "set_Code", "set_CodeTerms", "set_EndsRun", "set_HasPlaceForEachParty", "set_IfFailed", "set_IsAwaited",
+            "set_IsBestByGiven", "set_NeedsEverySite", "set_SettleAfter", "set_SharesTestRows", "set_Sites", "set_TooSmall",
         ];
 
         string[] used = [.. InternalMembersUsedOf("DemoFl.Protocol")];

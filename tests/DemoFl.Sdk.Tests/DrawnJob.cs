@@ -64,8 +64,7 @@ internal sealed class DrawnJob
         }
     }
 
-    public override string ToString() =>
-        $"{_count} parties, {string.Join(", ", _keys.Where(setting => setting.Value is not null))}";
+    public override string ToString() => $"{_count} parties, {string.Join(", ", _keys.Where(setting => setting.Value is not null))}";
 
     /// <summary>One party's updates grow so fast that a round overflows.</summary>
     private static Party Trainer(string name, int index) =>

@@ -194,5 +194,6 @@ public sealed class SimulationTests : FolderTests
             MinK = 2,
         };
 
-    private IReadOnlyList<ReportedRound> RoundsIn(string folder) => RunReport.Read(Path.Combine(Folder[folder], RunReport.FileName))!.Rounds;
+    private IReadOnlyList<ReportedRound> RoundsIn(string folder) =>
+        RunReport.Read(Path.Combine(Folder[folder], RunReport.FileName))!.Rounds;
 }

@@ -43,13 +43,16 @@ public sealed class WarningTests : FolderTests
     }
 
     [Theory]
-    [InlineData(false, 1)]
-    [InlineData(true, 0)]
-    public async Task Run_TrainingFigures_HaveANoteUnlessThePartiesValidate(bool validates, int notes)
+    [InlineData(false, true, 1)]
+    [InlineData(false, false, 0)]
+    [InlineData(true, true, 0)]
+    public async Task Run_TrainingFigures_HaveANoteOnlyIfTheJobStopsByThem(bool validates, bool stopsEarly, int notes)
     {
+        var job = JobOf(2);
+        job["stop-loss"] = stopsEarly ? 0.001 : null;
         var parties = validates ? Parties() : Names.Select(name => new Party(name, (weights, plan) => Step(weights, plan, 1)));
 
-        var result = await Federation.RunAsync(parties, JobOf(2), new() { FailOnWarning = true }, null, InTime);
+        var result = await Federation.RunAsync(parties, job, new() { FailOnWarning = true }, null, InTime);
 
         Assert.Equal(notes, result.Diagnostics.Count(diagnostic => diagnostic.Code == "training-figures-only"));
     }

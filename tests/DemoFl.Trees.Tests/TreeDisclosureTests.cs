@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;
 
@@ -81,6 +82,19 @@ public sealed class TreeDisclosureTests : FolderTests
             (await Assert.ThrowsAsync<NoAnswerException>(play.GrowAsync)).Message,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task Run_WithRowWeights_IsRefusedByAnOwnerWhoKeepsADisclosureLog()
+    {
+        var schema = new TableSchema([new SchemaField("w", FieldType.Number) { Minimum = 0, Maximum = 1 }]);
+        var play = new TreeRunFixture(Folder, Patients.Sick, Few with { RowWeights = RowWeights.Of(schema, "w").Text });
+        play.Join("a", Lines[..300], keepsBook: true);
+
+        var refusal = await Assert.ThrowsAsync<NoAnswerException>(play.GrowAsync);
+
+        Assert.Contains("only a local run has them", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(play.Seen);
     }
 
     [Fact]

@@ -1,4 +1,4 @@
-"""Measures the CPU time of ``demofl.simulate`` against a plain PyTorch loop. ``scripts/bench-experiments`` builds the program and calls it.
+"""Measures the CPU time of ``demofl.simulate`` against a plain loop. ``scripts/bench-experiments`` builds the program and calls it.
 
 Each measurement has a process of its own. It lasts from making the model and the trainers to the result, and counts the CPU seconds of all
 processes. Imports and the reading of the data are left out. The sides take turns, and each ratio is the median over those pairs.
@@ -7,40 +7,67 @@ processes. Imports and the reading of the data are left out. The sides take turn
 from __future__ import annotations
 
 import argparse
+import contextlib
+import ctypes
 import functools
+import importlib
 import json
 import os
 import statistics
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 from typing import Any, Callable, Dict, List
 
+import cases
 import torch
 
 import demofl
-from cases import CASES, accuracy_of
+from demofl._torch.stacked import vmap
 
-SIDES: Dict[str, Callable[..., demofl.Result]] = {
-    "simulate": demofl.simulate,
+CALLS: Dict[str, Callable[..., demofl.Result]] = {
+    "alone": functools.partial(demofl.simulate, together=False),
+    "together": demofl.simulate,
     "run": demofl.run,
 }
+SIDES = [*CALLS, "app", "flower"]
+"""The last two are a case as a Flower app, under ``demofl.simulate`` and under Flower's own simulation. They need ``flwr`` and Ray."""
+
+OTHER_CASES = ["scikit", "trees"]
+SET_CHILD_SUBREAPER = 36
+
+
+def player_of(case: Any, side: str) -> Callable[[Any, Path], Any]:
+    if side == "plain":
+        return case.plain
+    if side in CALLS:
+        return functools.partial(case.federated, CALLS[side])
+    app = importlib.import_module("flower_app")
+    app.kept_parts(case)
+    return functools.partial(app.under_flower if side == "flower" else app.under_demofl, case)
 
 
 def measure(name: str, side: str) -> Dict[str, float]:
     """One experiment in this process."""
-    case = CASES[name]
+    case = (importlib.import_module("other_cases") if name in OTHER_CASES else cases).CASES[name]
     parts = case.parts()
-    play = case.plain if side == "plain" else functools.partial(case.federated, SIDES[side])
+    play = player_of(case, side)
+    # Both import further modules at their first use.
+    vmap()
+    torch.optim.SGD(cases.mlp().parameters(), lr=1)
     torch.manual_seed(0)
+    # Ray's workers outlive their parents. As orphans they come to this process, which gets their CPU time by waiting for them.
+    ctypes.CDLL(None).prctl(SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory() as folder:
-        before, began = os.times(), time.perf_counter()
+        before = os.times()
         model = play(parts, Path(folder, "run"))
-        after, seconds = os.times(), time.perf_counter() - began
-    python, program = (sum(after[part]) - sum(before[part]) for part in (slice(0, 2), slice(2, 4)))
-    return {"cpu": python + program, "program": program, "seconds": seconds, "accuracy": accuracy_of(model)}
+        with contextlib.suppress(ChildProcessError):
+            while True:
+                os.wait()
+        user, system, children_user, children_system, seconds = (now - then for now, then in zip(os.times(), before))
+    program = children_user + children_system
+    return {"cpu": user + system + program, "program": program, "seconds": seconds, "accuracy": case.accuracy(model)}
 
 
 def compare(name: str, sides: List[str], pairs: int) -> None:
@@ -49,7 +76,7 @@ def compare(name: str, sides: List[str], pairs: int) -> None:
     for _ in range(pairs):
         for side, results in taken.items():
             command = [sys.executable, __file__, name, "--one", side]
-            results.append(json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout))
+            results.append(json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout.splitlines()[-1]))
     for side, results in taken.items():
         ratio = statistics.median(own["cpu"] / plain["cpu"] for own, plain in zip(results, taken["plain"]))
         median: Dict[str, Any] = {key: statistics.median(result[key] for result in results) for key in results[0]}
@@ -59,12 +86,13 @@ def compare(name: str, sides: List[str], pairs: int) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("cases", nargs="*", default=["A", "B", "C"], help=f"some of {', '.join(CASES)}; by default A, B and C")
-    parser.add_argument("--sides", nargs="+", choices=list(SIDES), default=[side for side in SIDES if side != "run"])
+    names = [*cases.CASES, *OTHER_CASES]
+    parser.add_argument("cases", nargs="*", default=["A", "B", "C"], help=f"some of {', '.join(names)}; by default A, B and C")
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=["alone", "together"])
     parser.add_argument("--pairs", type=int, default=3)
     parser.add_argument("--one", choices=["plain", *SIDES], help="measure this side once, and print JSON")
     arguments = parser.parse_args()
-    if unknown := set(arguments.cases) - set(CASES):
+    if unknown := set(arguments.cases) - set(names):
         parser.error(f"there is no case {unknown.pop()}")
     torch.set_num_threads(1)
     if arguments.one:

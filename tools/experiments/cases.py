@@ -42,6 +42,17 @@ class RowReader(nn.Module):
         return self.classes(self.rows(images[:, 0])[0][:, -1])
 
 
+def train(model: nn.Module, part: TensorDataset) -> None:
+    """One client's round."""
+    optimizer = torch.optim.SGD(model.parameters(), lr=RATE)
+    for _ in range(EPOCHS):
+        for rows in torch.randperm(len(part)).split(BATCH):
+            images, labels = part[rows]
+            optimizer.zero_grad()
+            nn.functional.cross_entropy(model(images), labels).backward()
+            optimizer.step()
+
+
 @dataclass(frozen=True)
 class Case:
     """Federated averaging of a module over equal parts of the images. Beyond 1,000 clients the parts repeat."""
@@ -67,12 +78,7 @@ class Case:
             chosen = [parts[client % len(parts)] for client in draws.choice(self.clients, self.per_round, replace=False)]
             for part in chosen:
                 model.load_state_dict(start)
-                optimizer = torch.optim.SGD(model.parameters(), lr=RATE)
-                for rows in (rows for _ in range(EPOCHS) for rows in torch.randperm(len(part)).split(BATCH)):
-                    images, labels = part[rows]
-                    optimizer.zero_grad()
-                    nn.functional.cross_entropy(model(images), labels).backward()
-                    optimizer.step()
+                train(model, part)
                 for name, tensor in model.state_dict().items():
                     total[name] += len(part) * tensor
             model.load_state_dict({name: tensor / sum(map(len, chosen)) for name, tensor in total.items()})
@@ -91,6 +97,12 @@ class Case:
             call([trainer(client) for client in range(self.clients)], folder=folder, progress=False, **job)
         return model
 
+    def accuracy(self, model: nn.Module) -> float:
+        """On the training images, to show that both sides have done the same work."""
+        images, labels = mnist()
+        with torch.no_grad():
+            return float((model(images).argmax(1) == labels).float().mean())
+
 
 CASES = {
     "A": Case(mlp, 100, 10, 100),
@@ -99,9 +111,9 @@ CASES = {
     "B100": Case(mlp, 1_000, 100, 100),
     "lstm": Case(RowReader, 200, 20, 10),
     "thousand-1": Case(mlp, 1_000, 100, 1, makes_trainers=True),
-    "thousand-21": Case(mlp, 1_000, 100, 21, makes_trainers=True),
+    "thousand-51": Case(mlp, 1_000, 100, 51, makes_trainers=True),
     "million-1": Case(mlp, 1_000_000, 100, 1, makes_trainers=True),
-    "million-21": Case(mlp, 1_000_000, 100, 21, makes_trainers=True),
+    "million-51": Case(mlp, 1_000_000, 100, 51, makes_trainers=True),
 }
 
 
@@ -109,13 +121,6 @@ def mnist() -> List[torch.Tensor]:
     """The first training images, scaled to the range from 0 to 1, and their labels."""
     images = _idx("train-images-idx3-ubyte", 16)[: IMAGES * 784].reshape(IMAGES, 1, 28, 28)
     return [torch.tensor(images) / 255, torch.tensor(_idx("train-labels-idx1-ubyte", 8)[:IMAGES]).long()]
-
-
-def accuracy_of(model: nn.Module) -> float:
-    """On the training images, to show that both sides have done the same work."""
-    images, labels = mnist()
-    with torch.no_grad():
-        return float((model(images).argmax(1) == labels).float().mean())
 
 
 def _idx(name: str, header: int) -> np.ndarray:

@@ -37,8 +37,8 @@ internal sealed partial class RunCommand
 
             Examples:
               demofl simulate --set data=mnist:data/mnist --set parties=1000 --set fraction=0.1
-              demofl simulate job.yaml --dropout 0.2            each selected party misses a round in five
-              demofl simulate job.yaml --folder runs/a --resume after Ctrl-C
+              demofl simulate job.yaml --dropout 0.2               each selected party misses a round in five
+              demofl simulate job.yaml --folder runs/a --resume    after Ctrl-C
             """;
         var command = new Command("simulate", Description) { _jobPath };
         Option[] ofJob = [_set, _party, _trainer, _dropout, _folder, _resume, _allowPlain, _minLeaders, _minKMin];

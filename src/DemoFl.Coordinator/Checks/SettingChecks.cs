@@ -10,6 +10,8 @@ internal static class SettingChecks
 
     private const int MaxNames = 3;
 
+    private static readonly string[] StoppingKeys = ["patience", "stop-accuracy", "stop-loss"];
+
     public static IEnumerable<Diagnostic> Check(Job job, CheckedRound round)
     {
         var spec = round.Spec;
@@ -32,11 +34,11 @@ internal static class SettingChecks
             );
         }
 
-        if (round.IsLast && HasOnlyLocalFigures(job, round))
+        if (round.IsLast && job.Submission.GivenKeys?.Intersect(StoppingKeys).Any() == true && HasOnlyLocalFigures(job, round))
         {
             yield return TrainingCodes.TrainingFiguresOnly.Of(
-                "the training figures describe each party's own model during its round, and do not measure the global model. "
-                    + "Give the trainers validation data for that"
+                "the job stops early by the training figures, which describe each party's own model during its round, and do not measure "
+                    + "the global model. Give the trainers validation data for that"
             );
         }
     }

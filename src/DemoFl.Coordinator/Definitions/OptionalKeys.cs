@@ -25,6 +25,7 @@ internal static class OptionalKeys
         ["readers"] = "auto",
         ["released"] = "none",
         ["released-rows"] = "100",
+        ["row-weights"] = "none",
         ["runtime"] = "default",
         ["settle-after"] = "none",
         ["text-columns"] = "none",

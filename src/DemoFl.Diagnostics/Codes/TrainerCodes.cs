@@ -54,6 +54,16 @@ internal static class TrainerCodes
         "Load a checkpoint before you use the model, and let the trainer check the plan for cancellation."
     );
 
+    public static readonly DiagnosticCode PartiesTrainAlone = new(
+        "parties-train-alone",
+        Owner,
+        "A simulation cannot vectorise the local training of its PyTorch parties, and is slower for it. The result is unaffected.",
+        "Remove the cause that the note names, or pass together=False."
+    )
+    {
+        Severity = DiagnosticSeverity.Note,
+    };
+
     public static readonly DiagnosticCode FrozenWeightsUnchecked = new(
         "frozen-weights-unchecked",
         Owner,

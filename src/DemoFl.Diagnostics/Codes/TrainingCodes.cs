@@ -31,7 +31,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode TrainingFiguresOnly = new(
         "training-figures-only",
         Analyst,
-        "The trainers report only figures of their own models during local training. The global model can be much worse.",
+        "The job stops early by figures of the trainers' own models during local training. The global model can be much worse.",
         "Give the trainers validation data."
     )
     {

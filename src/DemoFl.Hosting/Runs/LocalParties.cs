@@ -46,7 +46,13 @@ internal static class LocalParties
     /// <exception cref="CliException">The parties do not fit each other or the job.</exception>
     /// <exception cref="SettingsException">The job is invalid.</exception>
     public static (JobValues Job, LocalParty[] Parties) Read(
-        string? path, string[] set, string[] data, string[] trainers, string folder, bool simulates = false)
+        string? path,
+        string[] set,
+        string[] data,
+        string[] trainers,
+        string folder,
+        bool simulates = false
+    )
     {
         JobPaths.Warn(path, set);
         LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];

@@ -73,8 +73,11 @@ internal sealed class LocalPlan
     }
 
     /// <inheritdoc cref="Relay.ServerSettings.SharesTestTable"/>
-    public static bool SharesTestTableWith(JobValues job, IReadOnlyList<LocalParty> parties) =>
-        Datasets.IsTable(job.Data) && (parties is [] || parties.Any(party => party.Trainer is null && FileOf(party.Data) == FileOf(job.Data)));
+    public static bool SharesTestTableWith(JobValues job, IReadOnlyList<LocalParty> parties)
+    {
+        var tables = parties.Where(party => party.Trainer is null).Select(party => FileOf(party.Data));
+        return Datasets.IsTable(job.Data) && (parties is [] || tables.Contains(FileOf(job.Data)));
+    }
 
     private static string? FileOf(string data) =>
         Datasets.PlaceOf(Datasets.Canonical(data)) is { Length: > 0 } place ? Path.GetFullPath(place) : null;

@@ -17,7 +17,10 @@ internal sealed record PartyFigures(string Party, int Step, string Prefix, Train
     /// <summary>Null for a round that measures columns, and if the trainer has measured nothing.</summary>
     public static PartyFigures? Of(string party, RoundSpec spec, TrainingResult result)
     {
-        if (spec is not { Training.Stage: TrainingStage.Training, Details.Index: var index } || result is { Evaluated: 0, Metrics.Count: 0 })
+        if (
+            spec is not { Training.Stage: TrainingStage.Training, Details.Index: var index }
+            || result is { Evaluated: 0, Metrics.Count: 0 }
+        )
         {
             return null;
         }

@@ -42,7 +42,11 @@ internal sealed class SimulatedParties(PartyList list, PartySources sources, Sim
             _admitted[party] = new SimulatedParty(NameOf(party), sources.TrainerOf(party, terms.Run));
         }
 
-        await ForEachAsync(newcomers, party => _admitted[party].JoinAsync(terms, sources.TasksOf(party), spares, cancellation), cancellation);
+        await ForEachAsync(
+            newcomers,
+            party => _admitted[party].JoinAsync(terms, sources.TasksOf(party), spares, cancellation),
+            cancellation
+        );
         if (Array.Exists(newcomers, party => _admitted[party].HasSeenHeldOutRows))
         {
             OnSeenRows();
@@ -80,5 +84,9 @@ internal sealed class SimulatedParties(PartyList list, PartySources sources, Sim
     }
 
     /// <summary>The figures behind these parties' last answers.</summary>
-    public PartyFigures[] TakeFigures(int[] parties) => [.. parties.Select(party => _admitted[party].TakeFigures()).OfType<PartyFigures>()];
+    public PartyFigures[] TakeFigures(int[] parties)
+    {
+        var figures = parties.Select(party => _admitted[party].TakeFigures());
+        return [.. figures.OfType<PartyFigures>()];
+    }
 }

@@ -44,7 +44,9 @@ internal sealed class SimulatedParty(string name, ITrainer trainer) : IValidator
             IsRepeatable = terms.IsRepeatable,
             Dither = new UpdateDither(DitherSource.Seeded, name),
         };
-        foreach (var (subject, handler) in (trainer as IAnswersSubjects)?.Subjects ?? Enumerable.Empty<KeyValuePair<string, IPartySubject>>())
+        foreach (
+            var (subject, handler) in (trainer as IAnswersSubjects)?.Subjects ?? Enumerable.Empty<KeyValuePair<string, IPartySubject>>()
+        )
         {
             tasks[subject] = handler;
         }

@@ -123,6 +123,7 @@ internal sealed class SimulatedRun : IDirectRun, IAsyncDisposable
 
         public void On(CoordinatorEvent happened) => next.On(happened);
 
-        public void On(RoundReport report) => next.On(report with { Sampled = Names.TryRemove(report.Round, out var names) ? names : null });
+        public void On(RoundReport report) =>
+            next.On(report with { Sampled = Names.TryRemove(report.Round, out var names) ? names : null });
     }
 }

@@ -51,7 +51,13 @@ internal sealed class Simulation(JobValues values, RunOptions options, EventLine
                 NamesParties = job.Rules.Fraction < 1 || _own.Dropout > 0,
             };
             parties.OnSeenRows = () => WarnOfSeenRows(job, run);
-            end = await PlayAsync(job, progress, new RoundDriver(job.Rules, parties, run, spares) { Dropout = _own.Dropout }, run, cancellation);
+            end = await PlayAsync(
+                job,
+                progress,
+                new RoundDriver(job.Rules, parties, run, spares) { Dropout = _own.Dropout },
+                run,
+                cancellation
+            );
         }
         catch (Exception e)
         {
@@ -101,11 +107,10 @@ internal sealed class Simulation(JobValues values, RunOptions options, EventLine
 
     /// <summary>The job as the server of a local run holds it. The parties' trainers already have its code.</summary>
     private static Job Completed(Job job, RunId run, bool isRepeatable) =>
-        job with
+        job.ForLocalRun() with
         {
             Rules = job.Rules with { Run = run, OnPartyLost = null, Training = job.Rules.Training with { IsRepeatable = isRepeatable } },
             Description = job.Description with { HasFixedMembers = true, Code = null, Runtime = "" },
-            Subject = job.Subject?.ForLocalRun(),
             Start = default,
         };
 

@@ -29,8 +29,8 @@ internal static class SimulationCheck
         string[] problems =
         [
             .. from kind in unused
-               from key in kind.Keys.Intersect(keys)
-               select $"{key} is set, but a simulation {kind.Cause}. Leave it out, or run the job with the protocol.",
+            from key in kind.Keys.Intersect(keys)
+            select $"{key} is set, but a simulation {kind.Cause}. Leave it out, or run the job with the protocol.",
         ];
         if (problems.Length > 0)
         {

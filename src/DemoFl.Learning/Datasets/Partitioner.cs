@@ -21,7 +21,7 @@ internal static class Partitioner
     /// <item><c>iid</c>: shuffled, equal sizes give or take one.</item>
     /// <item><c>shards:S</c>: sorted by label and cut in parties x S shards, S for each; McMahan et al., 2017, section 3, with S = 2.</item>
     /// <item><c>dirichlet:A</c>: each class dealt out to the parties in proportions drawn from a symmetric Dirichlet distribution of concentration A,
-    /// so that sizes differ too; Yurochkin et al., 2019, and Li et al., 2022.</item>
+    /// so that sizes differ too; Yurochkin et al., 2019, and Li et al., 2022. <c>dirichlet:A:N</c> gives each party at least N.</item>
     /// <item><c>dirichlet-equal:A</c>: each party's classes in proportions of its own, and equal sizes give or take one; Hsu et al., 2019.</item>
     /// </list>
     /// </summary>
@@ -35,7 +35,9 @@ internal static class Partitioner
         {
             ("iid", "") => Iid(data, parties, seed),
             ("shards", not "") => Shards(data, parties, ParseShards(scheme, argument), seed),
-            ("dirichlet", not "") => Dirichlet(data, parties, ParseAlpha(scheme, argument), seed),
+            ("dirichlet", _) when argument.Split(':', 2) is [var alpha, var least] =>
+                Dirichlet(data, parties, ParseAlpha(scheme, alpha), ParseLeast(scheme, least), seed),
+            ("dirichlet", not "") => Dirichlet(data, parties, ParseAlpha(scheme, argument), least: 1, seed),
             ("dirichlet-equal", not "") => Equal(data, parties, ParseAlpha(scheme, argument), seed),
             _ => throw Unknown(scheme, "it is not a known scheme"),
         };
@@ -79,9 +81,9 @@ internal static class Partitioner
         return [.. order.Chunk(shardsPerParty).Select(chunk => chunk.SelectMany(shard => shards[shard]).ToArray())];
     }
 
-    private static int[][] Dirichlet(Dataset data, int parties, double alpha, ulong seed)
+    private static int[][] Dirichlet(Dataset data, int parties, double alpha, int least, ulong seed)
     {
-        RequireAtLeast(data, parties, $"{parties} parties");
+        RequireAtLeast(data, (long)parties * least, least == 1 ? $"{parties} parties" : $"{parties} parties with {least} each");
 
         var random = new SeededRandom(seed);
         var shares = Enumerable.Range(0, parties).Select(_ => new List<int>()).ToArray();
@@ -100,7 +102,7 @@ internal static class Partitioner
             }
         }
 
-        FillEmpty(shares);
+        FillUp(shares, least);
         return [.. shares.Select(share => share.ToArray())];
     }
 
@@ -113,14 +115,17 @@ internal static class Partitioner
         return EqualDirichlet.Split(data, order, Array.ConvertAll(Cut(order, parties), part => part.Length), alpha, random);
     }
 
-    // A small alpha leaves parties with nothing; each gets one example of whoever has the most at that moment.
-    private static void FillEmpty(List<int>[] shares)
+    // A small alpha leaves parties with too little. Each missing example comes from the party that has the most at that moment.
+    private static void FillUp(List<int>[] shares, int least)
     {
-        foreach (var share in shares.Where(share => share.Count == 0))
+        foreach (var share in shares)
         {
-            var richest = shares.MaxBy(other => other.Count)!;
-            share.Add(richest[^1]);
-            richest.RemoveAt(richest.Count - 1);
+            while (share.Count < least)
+            {
+                var richest = shares.MaxBy(other => other.Count)!;
+                share.Add(richest[^1]);
+                richest.RemoveAt(richest.Count - 1);
+            }
         }
     }
 
@@ -147,6 +152,11 @@ internal static class Partitioner
             ? shards
             : throw Unknown(scheme, $"'{text}' is not a number of shards from 1 to {MaxShards}");
 
+    private static int ParseLeast(string scheme, string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int least) && least >= 1
+            ? least
+            : throw Unknown(scheme, $"'{text}' is not a least number of examples from 1 on");
+
     private static double ParseAlpha(string scheme, string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var alpha)
         && alpha is >= MinAlpha and <= MaxAlpha
@@ -156,5 +166,6 @@ internal static class Partitioner
     private static FormatException Unknown(string scheme, string why) =>
         new(
             $"Cannot split by '{scheme}': {why}. Known are 'iid', 'shards:S' (such as "
-            + "'shards:2'), 'dirichlet:A' (such as 'dirichlet:0.5') and 'dirichlet-equal:A', which gives all parties equally many.");
+            + "'shards:2'), 'dirichlet:A' (such as 'dirichlet:0.5'), 'dirichlet:A:N', which gives each party at least N examples, "
+            + "and 'dirichlet-equal:A', which gives all parties equally many.");
 }

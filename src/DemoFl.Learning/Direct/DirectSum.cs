@@ -54,7 +54,10 @@ internal sealed class DirectSum(RoundOrder order, SpareVectors spares)
     {
         public ReadOnlySpan<byte> Lanes => lanes.Bytes;
 
-        public void Read(Action<int, ReadOnlySpan<byte>> take) => vector.Read((offset, bytes) => take(checked((int)offset), bytes));
+        public void Read(Action<int, ReadOnlySpan<byte>> take)
+        {
+            vector.Read((offset, bytes) => take(checked((int)offset), bytes));
+        }
 
         public void ReadChunks(Action<long, ReadOnlySpan<byte>> take) => vector.Read(take);
     }

@@ -20,7 +20,7 @@ internal sealed class StrategyRound
     /// <summary>The number of parties that contributed to the mean.</summary>
     public required int Parties { get; init; }
 
-    /// <summary>The mean update, weighted by example counts: d values.</summary>
+    /// <summary>The mean update, weighted by example counts: d values. The <see cref="RoundSums"/> are plain sums in it.</summary>
     public required ReadOnlyMemory<float> Mean { get; init; }
 
     /// <summary>Total example count, and the model's metrics before and during local training.</summary>

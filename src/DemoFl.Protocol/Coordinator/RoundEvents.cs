@@ -4,10 +4,15 @@ namespace DemoFl.Protocol;
 internal static class RoundEvents
 {
     /// <summary>The event of a committed round.</summary>
-    public static CoordinatorEvent OfCommit(RoundOrder order, int parties, RoundTotals totals, TimeSpan took) =>
-        order is RoundSpec { Details: { Purpose: RoundPurpose.Evaluation, Index: var index } }
-            ? new CoordinatorEvent.Evaluated(order.Round, index, parties, totals)
-            : new CoordinatorEvent.Committed(order.Round, order.Participants.Length, parties, totals, took);
+    public static CoordinatorEvent OfCommit(RoundOrder order, int parties, RoundTotals totals, TimeSpan took)
+    {
+        if (order is RoundSpec { Details: { Purpose: RoundPurpose.Evaluation, Index: var index } })
+        {
+            return new CoordinatorEvent.Evaluated(order.Round, index, parties, totals);
+        }
+
+        return new CoordinatorEvent.Committed(order.Round, order.Participants.Length, parties, totals, took);
+    }
 
     /// <summary>The event of a round of updates that has yielded only wider limits.</summary>
     public static CoordinatorEvent.Aborted OfOverflow(Round round) =>

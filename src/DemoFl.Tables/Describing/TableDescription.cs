@@ -48,7 +48,7 @@ internal static class TableDescription
         var identifier = IdentifierFinder.Find(columns, named);
         named ??= columns.LastOrDefault(c => c != identifier && CanBeLearned(c))?.Name;
         var fields = columns.Select(c => FieldOf(c, c == identifier, c.Name == named, isAsked: target is null));
-        return (new TableSchema([.. fields], named, identifier?.Name), [.. notes]);
+        return (new TableSchema([.. ColumnSeries.Unified(columns, [.. fields], named)], named, identifier?.Name), [.. notes]);
     }
 
     /// <summary>Infers fields for columns that are not the target.</summary>

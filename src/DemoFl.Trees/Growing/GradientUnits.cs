@@ -25,12 +25,15 @@ internal sealed class GradientUnits
     /// <param name="objective">The learning objective.</param>
     /// <param name="countBits">Bit length of the total row count.</param>
     /// <param name="target">A power of two that bounds the target's magnitude; 1 for classification.</param>
+    /// <param name="rowWeight">The largest weight of a row.</param>
     /// <exception cref="InvalidDataException">There are too many rows for exact sums.</exception>
-    public GradientUnits(Objective objective, int countBits, double target)
+    public GradientUnits(Objective objective, int countBits, double target, double rowWeight = 1)
     {
-        double weight = objective.ClassWeights.IsDefaultOrEmpty
+        double classWeight = objective.ClassWeights.IsDefaultOrEmpty
             ? 1
             : BitOperations.RoundUpToPowerOf2((uint)Math.Ceiling(objective.ClassWeights.Max()));
+        RowWeight = Math.Pow(2, Math.Ceiling(Math.Log2(rowWeight)));
+        double weight = classWeight * RowWeight;
         _countBits = countBits;
         Bits = Math.Min(MostBits, 60 - _countBits);
         HessianBits = Math.Min(Bits, 60 - (2 * _countBits));
@@ -50,7 +53,10 @@ internal sealed class GradientUnits
         _fromHessian = 1 / ToHessian;
     }
 
-    /// <summary>The gradient unit: target bound times class weight bound.</summary>
+    /// <summary>A power of two that bounds the rows' weights.</summary>
+    public double RowWeight { get; }
+
+    /// <summary>The gradient unit: the product of the bounds of the target, the class weights and the row weights.</summary>
     public double Gradient { get; }
 
     /// <summary>A lower bound on the row count, within a factor of two.</summary>

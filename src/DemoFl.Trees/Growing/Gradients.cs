@@ -16,15 +16,16 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
     /// <param name="rows">Row indices.</param>
     /// <param name="margins">Current margins, by row, then output.</param>
     /// <param name="targets">Class indices or regression targets.</param>
+    /// <param name="weights">The rows' weights; empty if all are 1.</param>
     /// <param name="pairs">Per output, receives gradients and packed Hessians, interleaved.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void Write(ReadOnlySpan<int> rows, ReadOnlySpan<float> margins, ReadOnlySpan<float> targets, long[][] pairs)
+    public void Write(ReadOnlySpan<int> rows, ReadOnlySpan<float> margins, ReadOnlySpan<float> targets, float[] weights, long[][] pairs)
     {
         int outputs = pairs.Length;
         long[] own = new long[2 * outputs];
         foreach (int row in rows)
         {
-            Write(margins.Slice(row * outputs, outputs), targets[row], own);
+            Write(margins.Slice(row * outputs, outputs), targets[row], weights is [] ? 1 : weights[row], own);
             for (int output = 0; output < outputs; output++)
             {
                 pairs[output][2 * row] = own[2 * output];
@@ -34,29 +35,30 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Write(ReadOnlySpan<float> margins, float target, Span<long> pairs)
+    private void Write(ReadOnlySpan<float> margins, float target, double weight, Span<long> pairs)
     {
         if (objective.Outputs == 2)
         {
             double p = 1 / (1 + Exponential.Of(-margins[0]));
-            Put(pairs, p - target, p * (1 - p), WeightOf(target));
+            Put(pairs, p - target, p * (1 - p), weight * WeightOf(target));
         }
         else if (objective.Loss == LossKind.Squared)
         {
-            Put(pairs, margins[0] - target, 1, 1);
+            Put(pairs, margins[0] - target, 1, weight);
         }
         else if (objective.Loss == LossKind.Poisson)
         {
-            double expected = Math.Min(Exponential.Of(margins[0]), GradientUnits.Most * units.Gradient / PoissonHessianFactor);
-            Put(pairs, expected - target, expected * PoissonHessianFactor, 1);
+            double most = GradientUnits.Most * units.Gradient / units.RowWeight;
+            double expected = Math.Min(Exponential.Of(margins[0]), most / PoissonHessianFactor);
+            Put(pairs, expected - target, expected * PoissonHessianFactor, weight);
         }
         else
         {
-            WriteClasses(margins, (int)target, pairs);
+            WriteClasses(margins, (int)target, weight * WeightOf(target), pairs);
         }
     }
 
-    private void WriteClasses(ReadOnlySpan<float> margins, int label, Span<long> pairs)
+    private void WriteClasses(ReadOnlySpan<float> margins, int label, double weight, Span<long> pairs)
     {
         double largest = margins[0],
             sum = 0;
@@ -72,7 +74,6 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
             sum += shares[i];
         }
 
-        double weight = WeightOf(label);
         for (int i = 0; i < shares.Length; i++)
         {
             double p = shares[i] / sum;

@@ -63,6 +63,9 @@ internal sealed class RowShard
     /// <inheritdoc cref="PartyTable.IsCounted"/>
     public bool[] IsCounted { get; init; } = [];
 
+    /// <inheritdoc cref="PartyTable.Weights"/>
+    public float[] Weights { get; init; } = [];
+
     /// <summary>Applies the trees and splits added since the last call.</summary>
     public void Follow(TreeProgress progress)
     {
@@ -147,7 +150,7 @@ internal sealed class RowShard
     private int Begin(TreeProgress progress)
     {
         var sample = _order.AsSpan(0, Subsampling.Draw(_training, _hashes, progress.Settings, progress.Round, _order));
-        new Gradients(progress.Task.Objective, progress.Units!).Write(sample, _margins, _targets, _pairs);
+        new Gradients(progress.Task.Objective, progress.Units!).Write(sample, _margins, _targets, Weights, _pairs);
         foreach (long[] pairs in IsCounted is [] ? [] : _pairs)
         {
             foreach (int row in sample)

@@ -22,6 +22,7 @@ internal sealed class TreeGrower
             new RowShard(start, shifted, from, table.Targets[from..to], hashes[from..to])
             {
                 IsCounted = table.IsCounted is [] ? [] : table.IsCounted[from..to],
+                Weights = table.Weights is [] ? [] : table.Weights[from..to],
             }
         );
         _workers = workers;

@@ -21,6 +21,9 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
     /// <summary>Whether each row counts towards minimums; empty if all do. See <see cref="RowIdentities.OnePerPerson"/>.</summary>
     public bool[] IsCounted { get; private init; } = [];
 
+    /// <summary>Each row's weight; empty if all are 1.</summary>
+    public float[] Weights { get; private init; } = [];
+
     /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
     /// <remarks>
     /// If it clamps, only a missing column is a mismatch. The owner's approvals are checked for a run that begins, since all of its
@@ -35,7 +38,8 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         CancellationToken cancellation,
         bool clamps = false,
         int minRows = 0,
-        RunId? beginning = null
+        RunId? beginning = null,
+        RowWeights? weighing = null
     )
     {
         if (!source.AdmitsFilter(task.FilterText))
@@ -57,7 +61,10 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         var sample = new ValueSample(source.Path, inputs);
         int target = schema.Target!.Value;
         var fields = schema.Inputs.Add(target);
-        using var rows = source.Open(schema, fields);
+        var weights = new List<float>();
+        using var rows = weighing is null
+            ? source.Open(schema, fields)
+            : source.Open(weighing.AddTo(schema), fields.Add(schema.Fields.Length));
         var sketches = salt is { } secret ? SketchesOf(rows, fields, source.Book, secret) : [];
         rows.Clamps = clamps;
         rows.Filter = task.Filter;
@@ -78,6 +85,11 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
                 sample.Offer(values.Count, row);
                 values.Add(row);
                 targets.Add((float)rows[target]);
+                if (weighing is not null)
+                {
+                    weights.Add(weighing.ValueIn(rows, source.Path));
+                }
+
                 foreach (var sketch in sketches)
                 {
                     sketch.Version.Add(values.Count, sketch.HashIn(rows));
@@ -102,7 +114,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
 
         sample.WarnOfRounding();
         var versions = sketches.DistinctBy(s => s.Name).ToImmutableSortedDictionary(s => s.Name, s => s.Version, StringComparer.Ordinal);
-        var table = new PartyTable(values, [.. targets], versions) { Sample = sample };
+        var table = new PartyTable(values, [.. targets], versions) { Sample = sample, Weights = [.. weights] };
         if (labelled.PersonsAmong(everyone) is null)
         {
             return table;

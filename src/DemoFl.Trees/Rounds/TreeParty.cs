@@ -65,7 +65,16 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Stage == TreeStage.Spread ? order.Run : null;
-            var fresh = PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning);
+            var fresh = PartyTable.Read(
+                from,
+                progress.Task,
+                book?.Salt,
+                cancellation,
+                clamps: false,
+                least,
+                beginning,
+                WeightsOf(progress)
+            );
             if (book is not null && TreeAdmission.IsApproved(source, book, order, EntryOf(fresh), progress.Task))
             {
                 ExactGroup.Enter(() => book.Enter(EntryOf(fresh), isApproved: true));
@@ -118,6 +127,18 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
         return new ExactAnswer(answer) { Book = disclosureLog, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
 
         ExactAnswers EntryOf(PartyTable rows) => new(ExactGroup.Of(order), progress.Settings.MinRows, rows.Versions);
+    }
+
+    /// <exception cref="NoAnswerException">The run has weights, and the dataset is not the analyst's own.</exception>
+    private RowWeights? WeightsOf(TreeProgress progress)
+    {
+        var weights = RowWeights.Of(progress.Settings);
+        if (weights is not null && keepsBook)
+        {
+            throw new NoAnswerException("row-weights could let one row decide a leaf in spite of min-rows, so only a local run has them");
+        }
+
+        return weights;
     }
 
     /// <summary>Parses new log records, or starts over if the log is of another run or an earlier backup.</summary>

@@ -163,7 +163,7 @@ internal sealed record TreeProgress
             Parties = record.Parties,
             Grids = [.. record.Bits.Select(bits => bits is null ? null : new QuantileGrid(bits))],
             TargetUnit = record.TargetUnit,
-            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit),
+            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit, RowWeights.Of(Settings)?.Bound ?? 1),
             Cuts = [.. Features.Select(_ => Array.Empty<float>())],
             Origins = [.. Features.Select(_ => 0.0)],
         };

@@ -54,6 +54,10 @@ internal sealed record TreeSettings
     /// <summary>Seed for row and column sampling.</summary>
     public ulong Seed { get; init; } = 1;
 
+    /// <summary>The <see cref="Trees.RowWeights.Text"/> of the column of weights; null for none, which the stored form leaves out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RowWeights { get; init; }
+
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     internal TreeSettings Validated()
     {

@@ -181,6 +181,7 @@ CODES = {
     "overdispersion": ("warning", "analyst"),
     "own-figures-withheld": ("note", "owner"),
     "parties-not-replicated": ("warning", "operator"),
+    "parties-train-alone": ("note", "owner"),
     "party-dropped": ("warning", "analyst"),
     "party-exposed": ("warning", "analyst"),
     "party-left-out": ("warning", "analyst"),

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import enum
+import functools
 import inspect
 import weakref
 from typing import TYPE_CHECKING, Any, Callable, Collection, ContextManager, Dict, Iterable, Mapping, Optional, Protocol, Tuple, TypeVar
@@ -179,6 +180,7 @@ def resolve_again(trainer: object) -> None:
         _resolved[id(trainer)] = {}
 
 
+@functools.lru_cache(maxsize=None)
 def methods_of(hook: object) -> Collection[str]:
     return [name for name, member in vars(hook).items() if inspect.isfunction(member) and member.__module__ != "typing"]
 
@@ -217,6 +219,11 @@ def says_it_evaluates(trainer: Any) -> Optional[bool]:
 def model_of(trainer: object, default: object = None) -> Any:
     """The model that it trains, which several trainers may share."""
     return getattr(trainer, "model", default)
+
+
+def stateless_model(trainer: object) -> Any:
+    """Its model, if loading a result into it does all that the trainer's own ``load_result`` would; otherwise None."""
+    return getattr(trainer, "_stateless_model", None)
 
 
 def state_lifetime(trainer: object) -> Lifetime:

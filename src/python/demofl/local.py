@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import json
 import numbers
 import os
@@ -122,7 +123,7 @@ def simulate(
     resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
     parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
     evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None,
-    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, dropout: float = 0.0,
+    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, dropout: float = 0.0, together: bool = True,
     fail_on_warning: bool = False, ignore_warnings: Iterable[str] = (), **settings: Any,
 ) -> Result:
     """Computes the models of :func:`run` quickly, without a server, nodes or masks. Raises :class:`Error`.
@@ -134,14 +135,17 @@ def simulate(
     dropout
         The probability that a selected party misses a training round. The job's ``seed`` decides which ones do. A round that is left
         with fewer than ``k_min`` parties is repeated.
+    together
+        Let ``PyTorchTrainer`` parties that share a module take their steps as one vectorised pass, unless there is ``parallel`` or an
+        ``executor``. A note says why if they cannot. The models then differ from those of :func:`run` by rounding.
 
     The result has each party's figures in :attr:`Result.party_history`. The bytes in its report are those that a server would have carried.
     """
     return _play(
-        SimulationHost, parties, job, {**settings, "evaluate": evaluate, "strategy": strategy}, folder=folder, resume=resume,
-        progress=progress, callbacks=callbacks, on_event=on_event, parallel=parallel, accept_failures=accept_failures, verbose=verbose,
-        trainer=trainer, executor=executor, options={"dropout": dropout or None, **(options or {})},
-        issued=JobWarnings(fail_on_warning, ignore_warnings))
+        functools.partial(SimulationHost, together=together), parties, job, {**settings, "evaluate": evaluate, "strategy": strategy},
+        folder=folder, resume=resume, progress=progress, callbacks=callbacks, on_event=on_event, parallel=parallel,
+        accept_failures=accept_failures, verbose=verbose, trainer=trainer, executor=executor,
+        options={"dropout": dropout or None, **(options or {})}, issued=JobWarnings(fail_on_warning, ignore_warnings))
 
 
 def _play(
@@ -157,7 +161,6 @@ def _play(
     evaluator = keys["evaluate"] if callable(keys.get("evaluate")) else None
     if evaluator is not None:
         keys["evaluate"] = False
-        issued.ignored |= {"training-figures-only"}  # the server does not know of this evaluation
     if isinstance(parties, numbers.Integral):
         keys["parties"] = parties
         parties = None

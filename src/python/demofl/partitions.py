@@ -24,13 +24,14 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
         tuple of those, such as ``(features, labels)``; or any other sequence, whose parts are lists. ``range(n)`` gives indices.
     scheme
         As the job key ``partition``: ``iid``, ``shards:PER-PARTY``, ``dirichlet:ALPHA`` or ``dirichlet-equal:ALPHA``.
+        ``dirichlet:ALPHA:LEAST`` gives each party at least that many examples.
     labels
         Each example's class, or the name of a column. By default the dataset's ``targets``, the last column of a frame, the last array of
         a tuple, or each example's last item or ``label``.
     seed
         With the same labels, scheme and seed, the parts have the same examples as those of a job that splits a built-in dataset.
     """
-    kind, argument = _parse(scheme)
+    kind, argument, least = _parse(scheme)
     parties = operator.index(parties)
     seed = operator.index(seed)
     if parties < 1 or not 0 <= seed < 1 << 64:
@@ -42,6 +43,8 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
     pieces = parties * (int(argument) if kind == "shards" else 1)
     if count < pieces:
         raise ValueError(f"{count} examples are too few for {pieces} {'shards' if kind == 'shards' else 'parties'}; use fewer parties")
+    if count < parties * least:
+        raise ValueError(f"{count} examples are too few for {parties} parties with {least} each; use fewer parties or a lower least size")
     random = SeededRandom(seed)
     order = random.permutation(count)
     if kind == "iid":
@@ -49,22 +52,29 @@ def partition(dataset: Any, parties: int, scheme: str = "iid", *, labels: Any = 
     else:
         classes = _classes(_labels_of(dataset, labels), order)
         shares = {"shards": _shards, "dirichlet": _dirichlet, "dirichlet-equal": _equal}[kind](classes, parties, argument, random)
+        _fill_up(shares, least)
         # These schemes deal the examples class by class, and a party may hold out the end of its part.
         mixer = SeededRandom(seed ^ ((1 << 64) - 1))
         shares = [[rows[position] for position in mixer.permutation(len(rows))] for rows in shares]
     return [_take(dataset, rows) for rows in shares]
 
 
-def _parse(scheme: str) -> Tuple[str, float]:
+def _parse(scheme: str) -> Tuple[str, float, int]:
+    """The kind, its argument, and the least size of a part."""
     kind, _, text = str(scheme).partition(":")
+    least = "1"
+    if kind == "dirichlet" and ":" in text:
+        text, _, least = text.partition(":")
     with contextlib.suppress(ValueError):
         if scheme == "iid":
-            return kind, 0
-        if kind == "shards" and 1 <= int(text) <= 1000 or kind in ("dirichlet", "dirichlet-equal") and 0.001 <= float(text) <= 1e6:
-            return kind, float(text)
+            return kind, 0, 1
+        if kind == "shards" and 1 <= int(text) <= 1000:
+            return kind, float(text), 1
+        if kind in ("dirichlet", "dirichlet-equal") and 0.001 <= float(text) <= 1e6 and int(least) >= 1:
+            return kind, float(text), int(least)
     raise ValueError(
         f"cannot split by {scheme!r}; use 'iid', 'shards:S' with S from 1 to 1000, "
-        "or 'dirichlet:A' or 'dirichlet-equal:A' with A from 0.001 to 1000000")
+        "or 'dirichlet:A' or 'dirichlet-equal:A' with A from 0.001 to 1000000; 'dirichlet:A:N' gives each party N examples or more")
 
 
 def _labels_of(dataset: Any, given: Any) -> Any:
@@ -111,16 +121,20 @@ def _shards(classes: _Shares, parties: int, each: float, random: SeededRandom) -
 
 
 def _dirichlet(classes: _Shares, parties: int, alpha: float, random: SeededRandom) -> _Shares:
-    """Yurochkin et al., 2019. A party without examples gets one from the largest."""
+    """Yurochkin et al., 2019."""
     shares: _Shares = [[] for _ in range(parties)]
     for members in classes:
         ends = np.round(np.cumsum(random.dirichlet([alpha] * parties)) * len(members)).astype(int).tolist()
         for share, begin, end in zip(shares, [0, *ends], [*ends[:-1], len(members)]):
             share += members[begin:end]
-    for share in shares:
-        if not share:
-            share.append(max(shares, key=len).pop())
     return shares
+
+
+def _fill_up(shares: _Shares, least: int) -> None:
+    """Each missing example comes from the party that has the most at that moment."""
+    for share in shares:
+        while len(share) < least:
+            share.append(max(shares, key=len).pop())
 
 
 def _equal(classes: _Shares, parties: int, alpha: float, random: SeededRandom) -> _Shares:

@@ -224,8 +224,7 @@ class PyTorchTrainer:
             shared = [parameter for name, parameter in selection.state.parameters.items() if name not in selection.local]
             with selection.guard_absent(own), private_steps_only([self.model]):
                 seen, count = self._fit(shared, plan, measure=validation is None)
-            state = ModuleState(self.model)
-            arrays = [array.copy() if name in selection.local else state.trained(name, array) for name, array in own.items()]
+            arrays = [array.copy() if name in selection.local else selection.state.trained(name, array) for name, array in own.items()]
         trained = dict(zip(parameters, arrays))
         figures = validation or seen
         return Update(
@@ -297,11 +296,15 @@ class PyTorchTrainer:
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         """Keeps local tensors and integer buffers in a file, unless there is a ``local_path``. :func:`demofl.run` calls this."""
+        if self._local.is_empty:
+            return
         with self._modes.training():
             self._local.keep(path, resume)
 
     def party_state(self) -> Any:
         """Local tensors and integer buffers, also as they were before the last round; None without any."""
+        if self._local.is_empty:
+            return None
         with self._modes.training():
             return self._local.export()
 
@@ -309,6 +312,10 @@ class PyTorchTrainer:
         """Continues from another trainer's :meth:`party_state`."""
         with self._modes.training():
             self._local.adopt(state)
+
+    @property
+    def _stateless_model(self) -> Optional[torch.nn.Module]:
+        return self.model if type(self) is PyTorchTrainer and self._local.is_empty else None
 
     def _load_committed(self, parameters: Parameters, rounds: Optional[int]) -> None:
         """Replaces local training by the federation's model after ``rounds`` rounds, when a run ends without a result."""
@@ -387,6 +394,18 @@ class Scaling(torch.nn.Module):
         """Every column with mean 0 and deviation 1; one of nothing but zeros as zeros."""
         factors = 1 / (self.magnitude * (self.variance.clamp(min=0) + scaling.EPSILON).sqrt())
         return (inputs - self.mean) * torch.where((factors > 0) & factors.isfinite(), factors, torch.zeros_like(factors))
+
+
+class RoundSums(torch.nn.Module):
+    """Buffers of these shapes. As a module's attribute ``round_sums`` they are summed over the parties, into :attr:`demofl.Round.sums`.
+
+    They are zero when a party's round begins.
+    """
+
+    def __init__(self, **shapes: Union[int, Shape]) -> None:
+        super().__init__()
+        for name, shape in shapes.items():
+            self.register_buffer(name, torch.zeros(shape))
 
 
 def tensors_of(model: torch.nn.Module) -> Parameters:

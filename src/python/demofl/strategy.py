@@ -45,6 +45,12 @@ class Round:
     buffers: List[str] = field(default_factory=list)
     """The names of the tensors that are not trained, such as running statistics. Add their mean as it is, without momentum."""
 
+    sums: Parameters = field(default_factory=dict)
+    """The unweighted sums over the round's parties of the tensors named ``round_sums.NAME``, by ``NAME``.
+
+    Each party receives those tensors as zeros, and returns its own values in them. A step's ``model`` and ``mean`` do not have them.
+    """
+
 
 class Strategy(Protocol):
     """Computes the next model of a federation. Called for one round at a time, though not always from the same thread."""

@@ -1,6 +1,6 @@
 """SCAFFOLD (Karimireddy et al., 2020, algorithm 1 with option II) on synthetic data, where each party has at most two of ten classes.
 
-The server's control variate c is a buffer of the model, so secure aggregation covers its updates too. A party's c_i is a local tensor.
+The server's control variate c is a buffer of the model, and a party's c_i is a local tensor. The changes of c_i are summed securely.
 """
 
 from concurrent.futures import Executor
@@ -32,8 +32,10 @@ class Model(nn.Linear):
         super().__init__(8, 10)
         for weight in self.parameters():
             nn.init.zeros_(weight)
-        for name in ("c", "c_i"):
-            self.register_buffer(name, torch.zeros(sum(weight.numel() for weight in self.parameters())))
+        size = sum(weight.numel() for weight in self.parameters())
+        self.register_buffer("c", torch.zeros(size))
+        self.register_buffer("c_i", torch.zeros(size))
+        self.round_sums = pytorch.RoundSums(delta_c=size)
 
 
 class CorrectedSGD(torch.optim.Optimizer):
@@ -45,33 +47,33 @@ class CorrectedSGD(torch.optim.Optimizer):
         self.rate = plan.learning_rate
         self.steps = 0
         self.total = torch.zeros_like(model.c)
+        self.old_c_i = model.c_i.clone()
 
     @torch.no_grad()
     def step(self, closure: Any = None) -> None:
         model = self.model
         weights = self.param_groups[0]["params"]
         gradient = torch.cat([weight.grad.flatten() for weight in weights])
-        for weight, part in zip(weights, (gradient - model.c_i + model.c).split([weight.numel() for weight in weights])):
+        for weight, part in zip(weights, (gradient - self.old_c_i + model.c).split([weight.numel() for weight in weights])):
             weight -= self.rate * part.view_as(weight)
         self.total = self.total + gradient
         self.steps = self.steps + 1
-        if self.steps == STEPS:
-            model.c += self.total / STEPS - model.c_i
-            model.c_i.copy_(self.total / STEPS)
+        model.c_i.copy_(self.total / self.steps)
+        model.round_sums.delta_c = model.c_i - self.old_c_i
 
 
 class Scaffold:
     """Keeps c the mean of all parties' c_i, although only the sampled ones have changed."""
 
     def step(self, model: Parameters, mean: Parameters, round: demofl.Round) -> Parameters:
-        return {name: model[name] + mean[name] * (round.parties / PARTIES if name == "c" else 1) for name in model}
+        mean["c"] = round.sums["delta_c"] / PARTIES
+        return {name: model[name] + mean[name] for name in model}
 
 
 def trainer_of(index: int) -> pytorch.PyTorchTrainer:
     model = Model()
     return pytorch.PyTorchTrainer(
-        model, PARTS[index], cross_entropy, steps=STEPS, local="c_i", sample_count=1,
-        optimizer=lambda weights, plan: CorrectedSGD(model, weights, plan))
+        model, PARTS[index], cross_entropy, steps=STEPS, local="c_i", optimizer=lambda weights, plan: CorrectedSGD(model, weights, plan))
 
 
 def evaluate(parameters: Parameters) -> Dict[str, float]:

@@ -27,6 +27,11 @@ def test_the_end_of_a_part_has_its_mix_of_classes(scheme):
         assert end == pytest.approx(whole, abs=0.15)
 
 
+def test_a_least_size_fills_the_small_parts():
+    free, filled = (demofl.partition(range(60), 7, scheme, labels=LABELS) for scheme in ("dirichlet:0.01", "dirichlet:0.01:5"))
+    assert min(map(len, free)) < 5 == min(map(len, filled)) and sorted(sum(filled, [])) == list(range(60))
+
+
 def test_arrays_and_lists_find_their_labels():
     assert [rows.tolist() for rows, _ in split((np.arange(60), LABELS))] == INDICES
     assert [[row for row, _ in part] for part in split(list(enumerate("abcd" * 15)))] == INDICES
@@ -41,6 +46,7 @@ def test_frames_are_split_by_position():
 
 @pytest.mark.parametrize("arguments, labels, words", [
     ((range(60), 5, "dirichlet"), LABELS, "cannot split by"), ((range(60), 5, "shards:1.5"), LABELS, "cannot split by"),
+    ((range(60), 5, "dirichlet:1:0"), LABELS, "cannot split by"), ((range(60), 5, "dirichlet:1:13"), LABELS, "5 parties with 13 each"),
     ((range(60), 0), None, "1 or more"), ((range(60), 31, "shards:2"), LABELS, "too few for 62 shards"),
     ((range(60), 5, "shards:2"), None, "pass labels="), ((range(60), 5, "shards:2"), LABELS[1:], "one class for each"),
     ((range(60), 5, "shards:2"), LABELS / 3, "fractions"), (((LABELS, LABELS[1:]), 5), None, "differ in length")])

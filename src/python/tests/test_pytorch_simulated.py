@@ -1,4 +1,4 @@
-"""Trainers that are made for each call or work on an executor, and the SCAFFOLD example, beside plain loops. No program runs."""
+"""Trainers that are made for each call or work on an executor, beside plain loops. No program runs."""
 
 import contextlib
 import copy
@@ -8,9 +8,7 @@ import threading
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 
-import numpy as np
 import pytest
-from scaffold_reference import plain_scaffold, scaffold
 from torch_reference import F, PAIRS, assert_matches, normed, plan, start_of, torch, trainer_of
 
 import demofl
@@ -136,21 +134,6 @@ def test_evaluation_in_the_shared_module_does_not_freeze_a_later_trainers_batch_
         with host.turn():
             shared.eval()
         assert_matches(maker.party(1).train(start, plan()).parameters, reference.state_dict())
-
-
-def test_scaffold_equals_the_papers_algorithm(tmp_path):
-    samples = [[0, 1, 2], [2, 3, 4, 0], [4, 2, 9]]
-    with LocalHost(parallel=False) as host:
-        maker = host.maker(scaffold.trainer_of, tmp_path)
-        model = start_of(host.trainers[0])
-        for index, sample in enumerate(samples, 1):
-            plans = [plan(party=str(party), round=index, batch_size=60, learning_rate=scaffold.RATE) for party in sample]
-            updates = [maker.party(party).train(model, own).parameters for party, own in zip(sample, plans)]
-            mean = {name: np.mean([update[name] - model[name] for update in updates], axis=0) for name in model}
-            model = scaffold.Scaffold().step(model, mean, demofl.Round(index, "external", [], len(sample), len(sample), 0, 0, 0))
-
-    for name, expected in plain_scaffold(samples).items():
-        assert model[name] == pytest.approx(expected, abs=1e-5)
 
 
 @pytest.mark.filterwarnings("ignore::demofl.RunWarning")

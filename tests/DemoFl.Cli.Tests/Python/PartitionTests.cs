@@ -19,6 +19,7 @@ public sealed class PartitionTests
             "shards:3",
             "dirichlet:0.01",
             "dirichlet:0.5",
+            "dirichlet:0.05:12",
             "dirichlet:4",
             "dirichlet-equal:0.001",
             "dirichlet-equal:9",

@@ -95,6 +95,9 @@ public sealed class PartitionerTests
     [InlineData("dirichlet:0")]
     [InlineData("dirichlet:-1")]
     [InlineData("dirichlet:x")]
+    [InlineData("dirichlet:1:0")]
+    [InlineData("dirichlet:1:")]
+    [InlineData("dirichlet-equal:1:2")]
     [InlineData("dirichlet-equal")]
     [InlineData("dirichlet-equal:0")]
     public void Split_UnknownScheme_ListsWhatIsKnown(string scheme)
@@ -107,11 +110,25 @@ public sealed class PartitionerTests
     [InlineData("iid", 11)]
     [InlineData("shards:2", 6)]
     [InlineData("dirichlet:1", 11)]
+    [InlineData("dirichlet:1:4", 3)]
     [InlineData("dirichlet-equal:1", 11)]
     public void Split_TooFewExamples_SaysSo(string scheme, int parties)
     {
         var error = Assert.Throws<ArgumentException>(() => Partitioner.Split(Labelled(10, 2, 1), scheme, parties, 1));
         Assert.Contains($"10 examples are too few for {parties} parties", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Split_DirichletWithALeastSize_FillsOnlyTheSmallPartsAndLosesNoExample()
+    {
+        var data = Labelled(1_000, 10, 1);
+
+        var free = Partitioner.Split(data, "dirichlet:0.05", 20, 1);
+        var filled = Partitioner.Split(data, "dirichlet:0.05:15", 20, 1);
+
+        Assert.Contains(free, part => part.Length < 15);
+        Assert.Equal(Enumerable.Range(0, 1_000), filled.SelectMany(part => part).Order());
+        Assert.All(free.Zip(filled), pair => Assert.InRange(pair.Second.Length, 15, Math.Max(15, pair.First.Length)));
     }
 
     // How far, on average, a party's share of a class is from an even share.

@@ -24,6 +24,31 @@ public sealed class TableDescriptionTests : FolderTests
         Assert.Equal(schema, TableSchema.Parse(Encoding.UTF8.GetBytes(schema.ToJson())));
     }
 
+    /// <summary>The first pixel is constant, the second has two values, and the third has a code beyond the others' range.</summary>
+    [Fact]
+    public void Of_PixelColumns_AreDraftedAlikeUnlessOneHoldsSomethingElse()
+    {
+        var pixels = Enumerable.Range(0, 60);
+        string header = string.Join(',', pixels.Select(pixel => $"pixel{pixel}"));
+
+        var schema = Describe($"{header},label", 300, row => $"{string.Join(',', pixels.Select(pixel => Value(row, pixel)))},{row % 2}");
+
+        var usual = schema.Fields[3];
+        Assert.Null(usual.Question);
+        Assert.Equal(usual, schema.Fields[0] with { Name = usual.Name });
+        Assert.Equal(usual, schema.Fields[1] with { Name = usual.Name });
+        Assert.NotEqual(usual, schema.Fields[2] with { Name = usual.Name });
+
+        static int Value(int row, int pixel) =>
+            pixel switch
+            {
+                0 => 0,
+                1 => row % 50 == 0 ? 13 : 0,
+                2 => row % 10 == 0 ? 9999 : row % 200,
+                _ => ((row * 37) + (pixel * row * row)) % 251,
+            };
+    }
+
     /// <summary>Disclosure control: an inferred schema has rounded bounds and only categories with at least ten rows.</summary>
     [Fact]
     public void Of_RareCategories_AreSuppressed()

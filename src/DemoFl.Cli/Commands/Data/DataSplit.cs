@@ -22,7 +22,8 @@ internal static class DataSplit
         var parties = new Option<int>("--parties") { Description = $"The number of parties, 1 to {MaxParties}.", Required = true };
         var scheme = new Option<string>("--scheme")
         {
-            Description = "Partition scheme: iid, shards:S (S label shards per party), dirichlet:A (concentration A) or dirichlet-equal:A (also equal sizes).", DefaultValueFactory = _ => "iid",
+            Description = "Partition scheme: iid, shards:S (S label shards per party), dirichlet:A (concentration A), "
+                + "dirichlet:A:N (at least N examples each) or dirichlet-equal:A (also equal sizes).", DefaultValueFactory = _ => "iid",
         };
         var seed = new Option<ulong>("--seed") { Description = "Random seed; the same seed gives the same split.", DefaultValueFactory = _ => 1 };
         var options = new SetOptions();

@@ -32,6 +32,33 @@ internal static class TrainingJob
     public static Job WithOptions(this Job job, Func<TrainingOptions, TrainingOptions> change) =>
         job.Rules.Options is { } options ? job with { Rules = job.Rules with { Options = change(options) } } : job;
 
+    /// <exception cref="SettingsException">The model has <see cref="RoundSums"/> that the job would get wrong or never read.</exception>
+    public static void RequireUsableSums(Job job)
+    {
+        if (job.Parameters.Sums is not [_, ..] sums)
+        {
+            return;
+        }
+
+        string cause = $"The model has tensors named {RoundSums.Prefix}*";
+        if (job.Strategy is null)
+        {
+            throw new SettingsException($"{cause}, which only a strategy can read. Set strategy, or rename them.");
+        }
+
+        if (job is not { Rule: null, Rules: { Noise: null, Options.IsExact: true } })
+        {
+            throw new SettingsException(
+                $"{cause}, whose sums need exact averaging. Leave out epsilon, rule, compress, ring 16 and the keys of clipped averaging."
+            );
+        }
+
+        if (Array.Exists(sums, range => job.Start.Span[range].ContainsAnyExcept(0f)))
+        {
+            throw new SettingsException($"{cause}, which are not zero in the start model. Set them to zero.");
+        }
+    }
+
     /// <summary>A server holds the sum of the updates, its optimiser's moments, and the initial weights of a built-in model.</summary>
     private static void RequireMemory(JobValues values, int parameters, int copies)
     {

@@ -92,7 +92,12 @@ internal class TrainingTask : JobTask
     public override ModelOrigin? OriginOf(JobValues values, V1.JobEntry job) =>
         DeclarationOf(values) is { TrainsWeights: true, Protection: not Protection.Dp } ? TrainingOrigin.Of(values, job) : null;
 
-    public override Job Create(JobValues values) => Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
+    public override Job Create(JobValues values)
+    {
+        var made = Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
+        TrainingJob.RequireUsableSums(made);
+        return made;
+    }
 
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
     {

@@ -58,6 +58,11 @@ internal static class TreeKeys
         ColumnShare = Number("colsample", 1, 0.01, 1, "trees: fraction of columns sampled per tree"),
         HeldOut = Number("held-out", 0.1, 0, 0.9, "trees: fraction of rows held out to evaluate the model after each boosting round");
 
+    public static readonly JobSetting<string> RowWeights = QueryKey.Text(
+        "row-weights",
+        "COLUMN",
+        "trees in a local run or a simulation: the column with each row's weight in training, which is then no feature"
+    );
     public static readonly JobSetting<bool> IsSealed = Choice(
         "model-for",
         "all",
@@ -77,7 +82,22 @@ internal static class TreeKeys
     public static readonly KeyGroup Group = new(
         "Boosted trees",
         "guides/trees.md",
-        [Depth, Lambda, Alpha, Gamma, MinChildWeight, MinRows, RowShare, ColumnShare, Bins, HeldOut, Patience, IsSealed, PartyDeadline]
+        [
+            Depth,
+            Lambda,
+            Alpha,
+            Gamma,
+            MinChildWeight,
+            MinRows,
+            RowShare,
+            ColumnShare,
+            Bins,
+            HeldOut,
+            Patience,
+            RowWeights,
+            IsSealed,
+            PartyDeadline,
+        ]
     )
     {
         Variants =
@@ -100,6 +120,7 @@ internal static class TreeKeys
                 "layout coopetitive requires model trees and three leaders, and excludes held-out, early-stopping and alpha",
                 CoopetitiveObjection
             ),
+            new([RowWeights.Key, "epsilon", "layout"], "row-weights excludes epsilon and layout coopetitive", WeightsObjection),
             new(["model"], "the keys of boosted trees require model trees", WithoutTrees),
         ],
     };
@@ -176,6 +197,11 @@ internal static class TreeKeys
 
         return null;
     }
+
+    private static string? WeightsObjection(JobValues v) =>
+        v.Model == Model && v.TextOf(RowWeights) is not null && (v.IsPrivate || v.IsCoopetitive)
+            ? "row-weights is set, which trees with epsilon or layout coopetitive do not have. Leave one of them out."
+            : null;
 
     private static string? WithoutTrees(JobValues v)
     {

@@ -92,11 +92,19 @@ internal sealed class TreesTask : JobTask
 
     public override BoostedTrees TreesIn(string folder) => TreesFile.Read(Path.Combine(folder, TreesFile.Json));
 
-    private static TableTask TaskOf(JobValues values) => TableKeys.TaskOf(values, values.ReadSchema(values.Schema));
+    private static TableTask TaskOf(JobValues values)
+    {
+        var schema = values.ReadSchema(values.Schema);
+        return TableKeys.TaskOf(values, WeightsOf(values)?.RemoveFrom(schema) ?? schema);
+    }
+
+    private static RowWeights? WeightsOf(JobValues values) =>
+        values.TextOf(TreeKeys.RowWeights) is { } column ? RowWeights.Of(values.ReadSchema(values.Schema), column) : null;
 
     private Job Create(JobValues values, TableTask task)
     {
         var settings = values.Trees with { Rounds = values.Rounds, LearningRate = values.LearningRate, Seed = values.Seed };
+        settings = settings with { RowWeights = WeightsOf(values)?.Text };
         if (values.IsPrivate)
         {
             return PrivateTreesJob.Make(values, task, settings);

@@ -31,8 +31,12 @@ internal static class PrivateRehearsal
     }
 
     /// <summary>Private training reads only the rate, the noise and the number of leaders.</summary>
-    private static CoordinatorRules RulesOf(Model model, NoiseTerms terms, double rate, int leaders) =>
-        new(
+    private static CoordinatorRules RulesOf(Model model, NoiseTerms terms, double rate, int leaders)
+    {
+        var encoding = new EncodingRules(RingBits: 64, Clip: 1, MaxSampleCount: 1, LossFractionBits: 0, MinClip: 1, MaxClip: 1);
+        int length = model.Layout.Length;
+        var plan = new TrainingPlan(model.Name, length, Epochs: 1, BatchSize: 1, rate, Momentum: 0, WeightDecay: 0, Seed: 0);
+        var rules = new CoordinatorRules(
             Run: default,
             leaders,
             ElectionMode.Appointed,
@@ -42,15 +46,14 @@ internal static class PrivateRehearsal
             Fraction: 1,
             KMin: 1,
             Layout.Masked,
-            new EncodingRules(RingBits: 64, Clip: 1, MaxSampleCount: 1, LossFractionBits: 0, MinClip: 1, MaxClip: 1),
-            new TrainingPlan(model.Name, model.Layout.Length, Epochs: 1, BatchSize: 1, rate, Momentum: 0, WeightDecay: 0, Seed: 0),
+            encoding,
+            plan,
             UploadDeadline: default,
             CloseDeadline: default,
             terms.Rounds
-        )
-        {
-            Noise = terms,
-        };
+        );
+        return rules with { Noise = terms };
+    }
 
     private sealed class Owners(Model model, IReadOnlyList<Dataset> rows) : DirectParties
     {

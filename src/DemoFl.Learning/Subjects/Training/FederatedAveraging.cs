@@ -102,6 +102,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     {
         var mean = Blob.Allocate(spec.Length);
         var totals = WeightedMean.Add(spec, sum, mean.Span, FixedLength, layout);
+        RoundSums.Multiply(layout, mean.Span, totals.SampleCount);
         var earlier = StrategyMemory.Read(state);
         var round = new StrategyRound
         {
@@ -126,6 +127,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             }
 
             kept.CopyTo(parameters);
+            RoundSums.Clear(layout, parameters);
         });
         if (rules.Noise is null)
         {

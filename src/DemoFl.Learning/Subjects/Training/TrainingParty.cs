@@ -143,6 +143,7 @@ internal sealed class TrainingParty(
             throw new NoAnswerException("the job's solver is lbfgs, which needs the built-in trainer; have solver set to sgd");
         }
 
+        RoundSums.Divide(Tensors, trained, Math.Max(1, result.SampleCount));
         return new LocalUpdate
         {
             Before = model,

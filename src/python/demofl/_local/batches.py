@@ -73,7 +73,8 @@ class BatchServer:
         self._callbacks: List[Callable[[], None]] = []
         self._connection: Optional[socket.socket] = None
         if address.startswith("unix:"):
-            self._listener = socket.create_server(os.fsencode(address.removeprefix("unix:")), family=socket.AF_UNIX)  # type: ignore[arg-type]
+            path = os.fsencode(address.removeprefix("unix:"))
+            self._listener = socket.create_server(path, family=socket.AF_UNIX)  # type: ignore[arg-type]
             self.address = address
         else:
             self._listener = socket.create_server(("127.0.0.1", 0))

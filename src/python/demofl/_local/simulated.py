@@ -114,6 +114,17 @@ class Maker:
             self.states.write(plan.party, state)
         return answer
 
+    def make(self, index: int, plan: Plan) -> Any:
+        """A party's new trainer without its state, in this process. None if its own call has to report a failure."""
+        try:
+            with Call("train", {}, plan, self._seeds).seeding(1):
+                trainer = self._make(index)  # type: ignore[operator]
+            digest = digest_of(trainer)
+            _check_examples(self._digests.setdefault(index, digest), digest)
+        except Exception:  # the user's code may raise anything
+            return None
+        return trainer
+
     def finish(self, party: str) -> None:
         """Gives the first party's trainer its state, which goes with the final model."""
         state = self.states.read(party)
@@ -133,6 +144,10 @@ class _Made(Seeded):
 
     def describe(self, job: Job) -> Any:
         return self._maker.describe(job)
+
+    def trainer_for(self, plan: Plan) -> Any:
+        """A new one, which has not been checked against the job."""
+        return self._maker.make(self._index, plan)
 
     def _call(self, method: str, parameters: Parameters, plan: Plan) -> Any:
         return self._maker.call(self._index, method, parameters, plan)

@@ -19,7 +19,7 @@ import grpc
 from .._calls import CallKind
 from .._command.settings import is_path
 from .._flower.clients import is_a
-from .._hooks import Enters, LoadsCommitted, LoadsResult, is_trainer, resolve_again, supports
+from .._hooks import Enters, LoadsCommitted, LoadsResult, is_trainer, resolve_again, stateless_model, supports
 from .._service import TrainerService
 from .._tables import frames
 from .._tables.stale_copies import in_use, remove_stale
@@ -106,9 +106,11 @@ class Host(contextlib.ExitStack):
     def load_result(self, parameters: Parameters) -> None:
         """Gives the final model to the trainers that take one."""
         self.held.result = parameters
+        loaded = None
         for trainer in self.trainers:
-            if supports(trainer, LoadsResult):
+            if supports(trainer, LoadsResult) and (loaded is None or stateless_model(trainer) is not loaded):
                 trainer.load_result(parameters)
+                loaded = stateless_model(trainer)
 
     def table(self, data: Any, name: str = "the DataFrame") -> str:
         if is_path(data):

@@ -79,6 +79,14 @@ class Seeded:
         """The object whose state outlives a run."""
         return self._trainer
 
+    def described(self) -> Any:
+        """The trainer that is checked against the job."""
+        return self._trainer
+
+    def trainer_for(self, plan: Plan) -> Any:
+        """The trainer that would take this call."""
+        return self._trainer
+
     def __getattr__(self, name: str) -> Any:
         member = getattr(self._trainer, name)
         if name not in ("train", "evaluate", "clipped_gradients") or not callable(member):

@@ -16,6 +16,7 @@ from .failures import reason_of
 
 STRATEGY = "demofl.v1.Strategy"
 
+_SUMS = "round_sums."
 _log = logging.getLogger("demofl")
 
 
@@ -45,11 +46,13 @@ class StrategyService:
             vectors = _vectors.unpack((request.piece for request in requests), both)
         except _vectors.VectorError as error:
             context.abort(grpc.StatusCode.INVALID_ARGUMENT, str(error))
-        model = {name: vectors[name] for name in shapes}
-        mean = {name: vectors[f"mean of {name}"] for name in shapes}
+        zeros = {name: vectors[name] for name in shapes if name.startswith(_SUMS)}
+        model = {name: vectors[name] for name in shapes if name not in zeros}
+        mean = {name: vectors[f"mean of {name}"] for name in model}
+        round_.sums = {name.removeprefix(_SUMS): vectors[f"mean of {name}"] for name in zeros}
         with self._turn:
             try:
-                pieces = _vectors.pack(self._strategy.step(model, mean, round_), shapes)
+                pieces = _vectors.pack({**self._strategy.step(model, mean, round_), **zeros}, shapes)
                 summary = _memory_of(round_)
             except Exception as error:  # the user's code may raise anything
                 self._failed(round_.number, error)

@@ -60,7 +60,8 @@ class LocalState:
                 if other._replaced is not None:
                     other._step_aside()
                     other._restore(other._replaced)
-            _in_module.add(self)
+            if self._owners:
+                _in_module.add(self)
         if path is None:
             return
         if not local:
@@ -75,9 +76,14 @@ class LocalState:
     def __setstate__(self, values: Dict[str, Any]) -> None:
         """A deep copy also takes turns."""
         vars(self).update(values)
-        if self._aside is None:
+        if self._aside is None and self._owners:
             with _loading:
                 _in_module.add(self)
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the party keeps nothing from round to round."""
+        return not self._owners
 
     @property
     def is_untrained(self) -> bool:
@@ -211,7 +217,7 @@ class LocalState:
             self._aside = self._read()
 
     def _sharing(self) -> List[LocalState]:
-        modules = set(self._model.modules())
+        modules = set(self._model.modules()) if _in_module else set()
         return [other for other in _in_module if other is not self and not modules.isdisjoint(other._owners)]
 
     def _step_aside(self) -> None:
@@ -228,7 +234,7 @@ class LocalState:
 
     def _warn_of_loss(self, plan: Plan, after: _Snapshot) -> None:
         """What training changes, and no file gave back, may have been lost. Extra state is saved only where it is a tensor."""
-        if not self._has_trained and plan.index > 1:
+        if self._owners and not self._has_trained and plan.index > 1:
             lost = [name for name in self._telling if self._is_new and not torch.equal(after.tensors[name], self._before.tensors[name])]
             if lost := lost + ModuleState(self._model).objects:
                 warn_without_raising(

@@ -28,11 +28,13 @@ class Modes:
     @contextmanager
     def training(self) -> Iterator[None]:
         """Training mode for all other layers. Restores every layer's mode afterwards."""
-        before = {module for module in self._model.modules() if not module.training}
+        layers = list(self._model.modules())
+        before = {module for module in layers if not module.training}
         if self._model.training:  # model.eval() between rounds says nothing about single layers
-            self._in_eval = self._find()
+            self._in_eval = self._find() if before else set()
         self._model.train()
-        self._apply(self._in_eval | {module for module in self._model.modules() if not module.training})
+        if self._in_eval:
+            self._apply(self._in_eval | {module for module in layers if not module.training})
         try:
             yield
         finally:

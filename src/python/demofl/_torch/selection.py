@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from typing import Collection, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Sequence, Set, Union
@@ -38,9 +39,12 @@ class Selection:
 
     def __init__(self, model: torch.nn.Module, local: Patterns = (), shared: Patterns = ()) -> None:
         self.state = ModuleState(model)
-        self._frozen = set(frozen_modules(model))
         self.local = self._match("local", local)
         self._shared = self._match("shared", shared)
+
+    @functools.cached_property
+    def _frozen(self) -> Set[torch.nn.Module]:
+        return set(frozen_modules(self.state.model))
 
     def require_supported(self) -> None:
         """Raises ValueError for state that can be neither averaged nor left out silently."""
@@ -142,15 +146,20 @@ class Selection:
 
     @contextmanager
     def guard_absent(self, names: Collection[str]) -> Iterator[None]:
-        """Raises ValueError if the block changes a tensor that is neither averaged nor local: the parties' models would drift apart."""
+        """Raises ValueError if the block changes a tensor that is neither averaged nor local: the parties' models would drift apart.
+
+        Afterwards, :attr:`state` is that of the trained module.
+        """
         state = self.state
         # A quantised layer may convert its frozen bias to the dtype of its input.
         guarded = [name for name in self.absent(names) if not (name in state.quantised and name in state.parameters)]
         before = {name: checksum(state.tensors[name]) for name in guarded if is_continuous(state.tensors[name])}
         yield
-        after = Selection(self.state.model)
+        after = Selection(state.model)
+        self.state = after.state
         changed = [name for name in before if checksum(after.state.tensors[name]) != before[name]]
-        changed += [name for name in after.default() if name not in self.state.tensors]
+        if not after.state.tensors.keys() <= state.tensors.keys():
+            changed += [name for name in after.default() if name not in state.tensors]
         if changed:
             raise ValueError(
                 f"training changed {listed(changed)}, which the job does not average; "

@@ -27,8 +27,9 @@ class ModuleState:
     """A view of ``state_dict()``. Make a new one after running the module, which may replace its buffers."""
 
     def __init__(self, model: torch.nn.Module) -> None:
-        _require_values(model)
         self.model = model
+        self.modules = dict(model.named_modules(remove_duplicate=False))
+        _require_values(self.modules)
         self.tensors: Dict[str, torch.Tensor] = {}
         """Dense tensors, including those in extra state. Of a sharded tensor, this rank's part."""
         self.sharded: Dict[str, Any] = {}
@@ -39,7 +40,6 @@ class ModuleState:
         """Copies of the results of ``get_extra_state()``."""
         self.objects: List[str] = []
         """Names of the values in extra state that are not tensors."""
-        self.modules = dict(model.named_modules(remove_duplicate=False))
         self.quantised: Dict[str, torch.Tensor] = {}
         """The constants of frozen, quantised layers. Those that ``state_dict()`` computes are not in ``tensors``."""
         quantised_layers = {path for path, layer in self.modules.items() if _is_quantised(layer)}
@@ -65,8 +65,9 @@ class ModuleState:
             groups.setdefault(_memory(self.sharded.get(name, tensor)), []).append(name)
         self.aliases = {name: group for group in groups.values() for name in group}
         """All names of a tensor, by each of them. A tied weight has several."""
-        self.parameters = {
-            name: parameter for parameter in model.parameters() if _is_dense(parameter) for name in groups.get(_memory(parameter), [])}
+        # Not by model.parameters(), because each walk over the module costs a tenth of a small party's round.
+        own = [weight for layer in self.modules.values() for weight in layer._parameters.values() if weight is not None]
+        self.parameters = {name: weight for weight in own if _is_dense(weight) for name in groups.get(_memory(weight), [])}
         if quantised_layers:
             self._add_quantised(quantised_layers)
 
@@ -139,6 +140,8 @@ class ModuleState:
 def spelling(values: Mapping[str, _Value], model: torch.nn.Module) -> Dict[str, _Value]:
     """The values in their order, under the module's names. Either may have come from ``torch.compile`` or a data-parallel wrapper."""
     names = list(model.state_dict(keep_vars=True))
+    if values.keys() <= set(names) and all(unwrapped(name) == name and "_module." not in name for name in names):
+        return dict(values)
     plain = dict(zip(plain_names(names, model), names))
     own = {**plain, **{uncompiled(name): name for name in names}, **{name: name for name in names}}
     if plain.keys() >= values.keys():  # with a layer called "module", one tensor's plain name can be another's wrapped one
@@ -213,14 +216,16 @@ def listed(names: Iterable[str]) -> str:
     return ", ".join(quoted[:_MAX_LISTED]) + (f" and {len(quoted) - _MAX_LISTED} more" if len(quoted) > _MAX_LISTED else "")
 
 
-def _require_values(model: torch.nn.Module) -> None:
-    for kind in {type(layer).__name__ for layer in model.modules()} & {"FullyShardedDataParallel", "DeepSpeedEngine"}:
+def _require_values(modules: Mapping[str, torch.nn.Module]) -> None:
+    for kind in {type(layer).__name__ for layer in modules.values()} & {"FullyShardedDataParallel", "DeepSpeedEngine"}:
         raise ValueError(f"a {kind} keeps its weights where DemoFl cannot load them; use DDP, or FSDP2's fully_shard")
-    for name, tensor in [*model.named_parameters(), *model.named_buffers()]:
-        if torch.nn.parameter.is_lazy(tensor):
-            raise ValueError(f"tensor '{name}' is lazy and has no shape yet; run one batch through the module first")
-        if tensor.is_meta:
-            raise ValueError(f"tensor '{name}' is on the meta device and has no values; load the module's weights first")
+    for path, layer in modules.items():
+        for leaf, tensor in [*layer._parameters.items(), *layer._buffers.items()]:
+            name = f"{path}.{leaf}" if path else leaf
+            if tensor is not None and torch.nn.parameter.is_lazy(tensor):
+                raise ValueError(f"tensor '{name}' is lazy and has no shape yet; run one batch through the module first")
+            if tensor is not None and tensor.is_meta:
+                raise ValueError(f"tensor '{name}' is on the meta device and has no values; load the module's weights first")
 
 
 def _is_quantised(layer: torch.nn.Module) -> bool:

@@ -25,7 +25,7 @@ internal static class ModelKeys
         Partition = Text(
             "partition",
             "iid",
-            "iid, shards:PER-PARTY, dirichlet:ALPHA, dirichlet-equal:ALPHA",
+            "iid, shards:PER-PARTY, dirichlet:ALPHA[:LEAST], dirichlet-equal:ALPHA",
             "how `run` partitions the training examples among parties"
         );
     public static readonly JobSetting<int> Rounds = Integer(
