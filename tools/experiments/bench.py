@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, Callable, Dict, List
 
 import cases
+import flower_client
 import torch
 
 import demofl
@@ -31,8 +32,9 @@ CALLS: Dict[str, Callable[..., demofl.Result]] = {
     "together": demofl.simulate,
     "run": demofl.run,
 }
-SIDES = [*CALLS, "app", "flower"]
-"""The last two are a case as a Flower app, under ``demofl.simulate`` and under Flower's own simulation. They need ``flwr`` and Ray."""
+SIDES = [*CALLS, "client", "app", "flower"]
+"""The side ``client`` simulates a case as Flower's ``NumPyClient``, and ``app`` as a ``ClientApp``, which needs ``flwr``.
+The side ``flower`` gives that app to Flower's own simulation, which also needs Ray."""
 
 OTHER_CASES = ["scikit", "trees"]
 SET_CHILD_SUBREAPER = 36
@@ -43,6 +45,8 @@ def player_of(case: Any, side: str) -> Callable[[Any, Path], Any]:
         return case.plain
     if side in CALLS:
         return functools.partial(case.federated, CALLS[side])
+    if side == "client":
+        return functools.partial(flower_client.under_demofl, case)
     app = importlib.import_module("flower_app")
     app.kept_parts(case)
     return functools.partial(app.under_flower if side == "flower" else app.under_demofl, case)
