@@ -1,6 +1,5 @@
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Simulations;
