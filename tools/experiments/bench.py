@@ -12,11 +12,11 @@ import ctypes
 import functools
 import importlib
 import json
+import multiprocessing
 import os
 import statistics
-import subprocess
-import sys
 import tempfile
+from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from typing import Any, Callable, Dict, List
 
@@ -79,8 +79,8 @@ def compare(name: str, sides: List[str], pairs: int) -> None:
     taken: Dict[str, List[Dict[str, float]]] = {side: [] for side in ["plain", *sides]}
     for _ in range(pairs):
         for side, results in taken.items():
-            command = [sys.executable, __file__, name, "--one", side]
-            results.append(json.loads(subprocess.run(command, check=True, stdout=subprocess.PIPE).stdout.splitlines()[-1]))
+            with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as child:  # a fork need not import PyTorch again
+                results.append(child.submit(measure, name, side).result())
     for side, results in taken.items():
         ratio = statistics.median(own["cpu"] / plain["cpu"] for own, plain in zip(results, taken["plain"]))
         median: Dict[str, Any] = {key: statistics.median(result[key] for result in results) for key in results[0]}

@@ -111,9 +111,9 @@ CASES = {
     "B100": Case(mlp, 1_000, 100, 100),
     "lstm": Case(RowReader, 200, 20, 10),
     "thousand-1": Case(mlp, 1_000, 100, 1, makes_trainers=True),
-    "thousand-51": Case(mlp, 1_000, 100, 51, makes_trainers=True),
+    "thousand-21": Case(mlp, 1_000, 100, 21, makes_trainers=True),
     "million-1": Case(mlp, 1_000_000, 100, 1, makes_trainers=True),
-    "million-51": Case(mlp, 1_000_000, 100, 51, makes_trainers=True),
+    "million-21": Case(mlp, 1_000_000, 100, 21, makes_trainers=True),
 }
 
 

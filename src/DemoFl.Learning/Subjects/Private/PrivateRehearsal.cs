@@ -36,20 +36,21 @@ internal static class PrivateRehearsal
         var encoding = new EncodingRules(RingBits: 64, Clip: 1, MaxSampleCount: 1, LossFractionBits: 0, MinClip: 1, MaxClip: 1);
         int length = model.Layout.Length;
         var plan = new TrainingPlan(model.Name, length, Epochs: 1, BatchSize: 1, rate, Momentum: 0, WeightDecay: 0, Seed: 0);
+        var unusedDeadline = TimeSpan.Zero;
         var rules = new CoordinatorRules(
             Run: default,
             leaders,
             ElectionMode.Appointed,
-            ElectionWindow: default,
-            KeyDeadline: default,
+            unusedDeadline,
+            unusedDeadline,
             MinimumNodes: 1,
             Fraction: 1,
             KMin: 1,
             Layout.Masked,
             encoding,
             plan,
-            UploadDeadline: default,
-            CloseDeadline: default,
+            unusedDeadline,
+            unusedDeadline,
             terms.Rounds
         );
         return rules with { Noise = terms };
