@@ -135,8 +135,9 @@ internal sealed class DrawnJob
         }
         else
         {
-            _keys["ring"] = OneOf(16, 32, 64);
-            _keys["averaging"] = OneOf("exact", "clipped");
+            int ring = OneOf(16, 32, 64);
+            _keys["ring"] = ring;
+            _keys["averaging"] = ring == 16 ? "clipped" : OneOf("exact", "clipped");
         }
     }
 
