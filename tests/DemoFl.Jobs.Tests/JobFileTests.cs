@@ -95,6 +95,7 @@ public sealed class JobFileTests : FolderTests
             { "max-bin", ["3", "256"], ["2", "257"] },
             { "held-out", ["0", "0.9"], ["-0.1", "1"] },
             { "early-stopping", ["0", "10000"], ["-1", "10001"] },
+            { "row-weights", ["w"], [""] },
             { "model-for", ["all", "parties"], ["server"] },
             { "party-deadline", ["1s", "24h"], ["999ms", "25h", "never"] },
             { "epsilon", ["0", "0.5", "1000"], ["-1", "1001", "low"] },

@@ -107,6 +107,12 @@ internal sealed class DrawnJob
         {
             _keys["epsilon"] = OneOf(2, 50);
             _keys["unit"] = hasTables ? "record" : "owner";
+            if (hasTables)
+            {
+                // A built-in model takes no server optimiser under an epsilon.
+                _keys.Remove("server-optimizer");
+            }
+
             return;
         }
 
