@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Rounds;
-using DemoFl.Learning;
 using DemoFl.Node.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Wire;

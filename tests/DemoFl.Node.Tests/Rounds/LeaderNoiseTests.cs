@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using DemoFl.Learning;
 using DemoFl.Node.Rounds;
 using DemoFl.Sharing;
 
