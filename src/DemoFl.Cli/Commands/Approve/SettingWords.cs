@@ -39,7 +39,7 @@ internal static class SettingWords
     /// <summary>Quotes a text that could be mistaken for several items, or for none.</summary>
     private static string Quoted(string text)
     {
-        bool isAmbiguous = text is "" || text.AsSpan().ContainsAny(",:[]{}'");
+        bool isAmbiguous = text is "" || text.Any(",:[]{}'".Contains);
         return isAmbiguous ? $"'{text.Replace("'", "''", StringComparison.Ordinal)}'" : text;
     }
 }
