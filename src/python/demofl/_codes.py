@@ -213,6 +213,7 @@ CODES = {
     "report-damaged": ("warning", "analyst"),
     "report-incomplete": ("warning", "analyst"),
     "revoked-key-admitted": ("warning", "operator"),
+    "rmean-unavailable": ("warning", "analyst"),
     "roster-changes-undone": ("warning", "operator"),
     "roster-not-applied": ("warning", "owner"),
     "roster-not-followed": ("warning", "operator"),
