@@ -78,7 +78,7 @@ internal static class PlanWords
 
     private static bool ComparesWithinSites(Analysis analysis)
     {
-        if (analysis is { Propensity.NamesSites: true } or ValidationAnalysis { Survival: not null })
+        if (analysis is { Propensity.NamesSites: true } or { Question.Imputations: not null } or ValidationAnalysis { Survival: not null })
         {
             return true;
         }

@@ -110,7 +110,7 @@ internal sealed record Study
             IsFurtherImputation = !isFirst,
             Diagnostics = diagnostics,
             Labels = isFirst ? Labels : new StudyLabels(Analysis.Schema, State.Notes),
-            InformingSites = new InformingSites(State, MinSites, sums, diagnostics),
+            InformingSites = InformingSites.Branch(sums, diagnostics),
             LoggedWeights = new LoggedWeights(Analysis, Cohort, sums, hasDryRun: false),
             SiteVariables = new SiteVariables(),
         };

@@ -110,11 +110,14 @@ r_names <- function(parts, model, variables) {
     stored <- colnames(parts)[column]
     field <- model$fields[[stored]]
     is_bare <- variables[column] == quoted_name(stored)
-    levels <- r_levels(parts[rows, column], field, is_bare)
+    # A term in tt() has its period after its category.
+    suffixes <- sub(":period\\[.*$", "", parts[rows, column])
+    periods <- substring(parts[rows, column], nchar(suffixes) + 1)
+    levels <- r_levels(suffixes, field, is_bare)
     if (is.null(field)) {
       levels <- r_intervals(levels, cut_of(stored, definitions))
     }
-    parts[rows, column] <- paste0(variables[column], levels)
+    parts[rows, column] <- paste0(variables[column], levels, periods)
   }
   names <- vapply(seq_len(nrow(parts)), function(row) paste(stats::na.omit(parts[row, ]), collapse = ":"), "")
   ifelse(nzchar(names), names, sub("^Intercept$", "(Intercept)", rownames(parts)))

@@ -63,7 +63,7 @@ plot_curves <- function(answer, kind, fun, shown, style, arguments) {
   style <- lapply(style, rep_len, length(curves))
   label <- if (is_survival) "Survival" else "Cumulative incidence"
   arguments <- utils::modifyList(list(xlim = range(0, points$time), ylim = c(0, 1), xlab = "Time", ylab = label), arguments)
-  has_numbers <- shown$at_risk && kind != "risk-curves"
+  has_numbers <- shown$at_risk && kind != "risk-curves" && !isTRUE(grepl("y", arguments$log))
   if (has_numbers) open_with_numbers(answer, kind, arguments) else open_plot(list(), arguments)
   for (i in seq_along(curves)) {
     own <- points[points$curve == curves[i], ]

@@ -19,6 +19,12 @@ concordance.demofl_result <- function(object, ...) { # nolint: object_name_linte
 terms.demofl_result <- function(x, ...) {
   fail(
     "This function would need each site's rows, which never leave it. In place of cox.zph(fit), use ",
-    "update(fit, ph_test = \"log\")$tables$`proportional-hazards`. For a model's terms, use terms(formula(fit))."
+    "update(fit, ph_test = \"log\")$tables$`proportional-hazards`. In place of step(fit), compare fits by drop1() or AIC(). ",
+    "For a model's terms, use terms(formula(fit))."
   )
+}
+
+# The method for the class coxph would give 0.
+extractAIC.demofl_result <- function(fit, scale = 0, k = 2, ...) {
+  c(attr(stats::logLik(fit), "df"), stats::AIC(fit, k = k))
 }

@@ -203,6 +203,12 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["ScoreMeasures"] = ("validate", "errors"),
             ["Summation"] = ("validate curves", "calibration fits"),
             ["CrossValidation"] = ("validate", "for each fold"),
+            ["ChainDesign"] = ("glm cox", "the moments, counts and cross products"),
+            ["ChainRounds"] = ("glm cox", "the moments, counts and cross products"),
+            ["SharedRounds"] = ("glm cox", "these sums for each"),
+            ["NegativeBinomialShape"] = ("glm", "for a dispersion"),
+            ["FollowUpPeriods"] = ("cox", "by period"),
+            ["StandardisedRisks"] = ("cox", "the rows' influences"),
         };
         var files = Directory
             .EnumerateFiles(Path.Combine(Repository.Root, "src", "DemoFl.Analytics"), "*.cs", SearchOption.AllDirectories)

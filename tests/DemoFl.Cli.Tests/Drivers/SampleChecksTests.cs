@@ -14,6 +14,9 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
                     {"name": "stage", "type": "string", "categories": ["I", "II", "III"]}]}
         """;
 
+    /// <summary>Seeded, because a rare event that falls on one particular trial looks like a forgotten state.</summary>
+    private static readonly Random RareDraws = new(1);
+
     private readonly List<Diagnostic> _found = [];
     private Func<SampleRun, double[]> _function = _ => [];
     private TableValue _sample = null!;
@@ -31,7 +34,7 @@ public sealed class SampleChecksTests : FolderTests, ISampleSite
             ["random draws"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 0.3)]),
             ["sizes of folds"] = ("", table => [.. Counts([.. Known(table, "age").Select((_, row) => row % 7.0)])]),
             ["bootstrap of a sum"] = ("", table => [Resampled(Known(table, "age")).Sum()]),
-            ["rare random events"] = ("", table => [Known(table, "age").Count(_ => Random.Shared.NextDouble() < 1e-4)]),
+            ["rare random events"] = ("", table => [Known(table, "age").Count(_ => RareDraws.NextDouble() < 1e-4)]),
             ["size of a held-out part"] = ("", table => [Math.Floor(Known(table, "age").Length / 7.0)]),
             ["bootstrap of a mean"] = ("not-a-sum", table => [Resampled(Known(table, "age")).Average()]),
             ["random standard error"] = ("not-a-sum", table => [(0.9 + (0.2 * Random.Shared.NextDouble())) / Math.Sqrt(table.Rows)]),

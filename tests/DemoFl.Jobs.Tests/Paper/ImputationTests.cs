@@ -79,6 +79,7 @@ public sealed class ImputationTests : InMemoryFolderTests
         var result = await sites.AskAsync($"{Cox} | {Keys}");
         Assert.Equal([2, 3], result.Column("imputed", "sites with values"));
         Assert.Equal(PaperTable.Sizes.Sum(), (long)result.Details["rows"]!);
+        Assert.Contains("2 for the imputation of", result.ToText(), StringComparison.Ordinal);
 
         Blank(2);
         Assert.Contains("fewer than two sites have values", await sites.RefusalAsync($"{Cox} | {Keys}"), StringComparison.Ordinal);

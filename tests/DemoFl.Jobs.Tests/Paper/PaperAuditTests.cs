@@ -18,7 +18,7 @@ public sealed class PaperAuditTests : InMemoryFolderTests
     [InlineData($"{Cox} + log(marker) + stage | imputations=3 | at=arm | times=365")]
     [InlineData($"{Cox} | competing=other")]
     [InlineData($"{Cox} + tt(arm) | periods=365")]
-    [InlineData("survival | formula=Surv(entry, days, died) ~ arm | rmean=365")]
+    [InlineData("survival | formula=Surv(entry, days, died) ~ arm")]
     [InlineData("survival | formula=Surv(days, died) ~ arm + strata(stage)")]
     [InlineData("regression | formula=other ~ arm + age | family=log-binomial")]
     [InlineData("regression | formula=visits ~ arm + age | family=negative-binomial")]
@@ -60,7 +60,6 @@ public sealed class PaperAuditTests : InMemoryFolderTests
     /// <summary>An estimate on the day before and on her day would differ only if she has died.</summary>
     [Theory]
     [InlineData($"{Cox} | at=arm | times=", "risks", "risk")]
-    [InlineData("survival | formula=Surv(days, died) ~ 1 | rmean=", "rmean", "mean")]
     [InlineData("survival | formula=Surv(entry, days, died) ~ 1 | times=", "times", "survival")]
     public async Task Ask_TwoTimesADayApart_GivesOnlyTheFirst(string question, string table, string column)
     {
@@ -72,6 +71,12 @@ public sealed class PaperAuditTests : InMemoryFolderTests
         Assert.DoesNotContain(double.NaN, before.Column(table, column));
         Assert.All(after.Column(table, column), value => Assert.Equal(double.NaN, value));
     }
+
+    [Theory]
+    [InlineData("survival | formula=Surv(days, died) ~ 1 | rmean=365")]
+    [InlineData("cox | formula=Surv(days, died) ~ age | at=age = c(60, 60.001, 60.002)")]
+    public Task Ask_WhatGivesExactTimesOrEachSitesRisk_WaitsForAnOwner(string question) =>
+        Assert.ThrowsAsync<NoAnswerException>(() => PaperTable.ProjectIn(Folder).AskAsync(question));
 
     [Fact]
     public async Task Ask_CurvesWithDelayedEntry_CountNoFewEntries()

@@ -27,6 +27,7 @@ public sealed class PaperRefusalTests : InMemoryFolderTests
     [InlineData($"{Cox} + tt(arm) | periods=365 | at=arm", "leave at out")]
     [InlineData("cox | formula=Surv(entry, days, died) ~ arm | competing=other", "takes no delayed entry")]
     [InlineData("survival | formula=Surv(entry, days, died) ~ arm | exact-curves=true", "always pooled")]
+    [InlineData("survival | formula=Surv(age * 30, age * 30 + days, died) ~ arm", "start later")]
     [InlineData("survival | formula=Surv(days, died) ~ strata(arm)", "a grouping variable")]
     [InlineData($"{Curves} | rmean=365 | competing=other", "both set")]
     [InlineData($"{Curves} | rmean=365 | step=30", "rmean needs a grid")]
@@ -50,6 +51,18 @@ public sealed class PaperRefusalTests : InMemoryFolderTests
         var error = await Assert.ThrowsAnyAsync<FormatException>(() => PaperTable.SitesIn(Folder).AskAsync(question));
 
         Assert.Contains("a project, a plan, or level audited", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Validate_AFineGrayModel_IsRefused()
+    {
+        var sites = PaperTable.SitesIn(Folder);
+        var fit = await sites.AskAsync($"{Cox} | competing=other | level=audited");
+        string file = Folder.Write("model.json", fit.Model);
+
+        var error = await Assert.ThrowsAnyAsync<FormatException>(() => sites.AskAsync($"validate | fitted={file} | level=audited"));
+
+        Assert.Contains("takes no Fine-Gray model", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,7 +20,9 @@ internal static class CurveFindings
 
         string[] columns = [.. study.Analysis.Variables.SelectMany(variable => variable.Fields).Select(table.NameOf)];
         var finding = new DisclosureFinding(FindingKind.ExactCurves, [$"'{name}'"], columns);
-        if (!study.Analysis.PoolsSteps)
+
+        // A restricted mean is a sum of exact times. Those of two cohorts can differ by one early event, however many the later ones.
+        if (!study.Analysis.PoolsSteps || study.Analysis.Question.Rmean is not null)
         {
             return [finding];
         }

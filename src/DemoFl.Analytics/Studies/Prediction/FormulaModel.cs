@@ -32,6 +32,9 @@ internal sealed record FormulaModel(
     /// <summary>The filter of the fit, or null.</summary>
     public string? Where { get; init; }
 
+    /// <summary>The competing events of a Fine-Gray model, or null.</summary>
+    public string? Competing { get; init; }
+
     /// <summary>Of the coefficients, with zeros for an undefined one; null if it is withheld.</summary>
     public double[][]? Covariance { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed record FormulaModel(
         {
             Derive = question.Derive,
             Where = question.Where,
+            Competing = question.Competing,
             Covariance = covariance?.Select(row => Array.ConvertAll(row, value => double.IsFinite(value) ? value : 0)).ToArray(),
         };
     }

@@ -13,7 +13,7 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
     public const string Field = "informingSites";
 
     /// <summary>The sites of each comparison so far, by its name.</summary>
-    private readonly OrderedDictionary<string, long> _counts = [];
+    private OrderedDictionary<string, long> Counts { get; init; } = [];
 
     private int Asked => state.Parties.Length;
 
@@ -41,7 +41,7 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
             // An interaction may have an empty cell, and then no coefficient, except at level strict.
             if (count > 0 || state.Question.IsStrict || !design.IsInteraction(column))
             {
-                _counts[column.Name] = (long)count;
+                Counts[column.Name] = (long)count;
             }
         }
 
@@ -77,7 +77,7 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
             return false;
         }
 
-        _counts[LogRankTest.Name] = fewest;
+        Counts[LogRankTest.Name] = fewest;
         if (Shortfall() is not { } finding)
         {
             return true;
@@ -91,14 +91,20 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
     public async Task CountEventsAsync(string measure, SurvivalOutcome outcome)
     {
         var round = new StudyRound.Counts(1, IsExact: true, rows => [HasEvent(rows) ? 1 : 0]);
-        _counts[measure] = (long)(await sums.AskAsync(round))[0];
-        if (Shortfall() is { } finding)
-        {
-            await WarnAsync(finding);
-        }
+        await AddAsync(measure, (long)(await sums.AskAsync(round))[0]);
 
         bool HasEvent(StudyRows rows) => Array.Exists(rows[outcome.Event], value => value != 0);
     }
+
+    /// <summary>Notes the sites of a measure that have been counted already.</summary>
+    public Task AddAsync(string measure, long sites)
+    {
+        Counts[measure] = sites;
+        return Shortfall() is { } finding ? WarnAsync(finding) : Task.CompletedTask;
+    }
+
+    /// <summary>A copy with the counts so far, for one imputation.</summary>
+    public InformingSites Branch(PooledSums own, List<Diagnostic> warnings) => new(state, minSites, own, warnings) { Counts = new(Counts) };
 
     /// <summary>In a plan, continues with too few sites only if each owner's approval has told of that.</summary>
     public Task RequireConsentAsync(long sites) =>
@@ -108,21 +114,21 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
 
     public TaskResult AddTo(TaskResult result)
     {
-        if (_counts.Count == 0)
+        if (Counts.Count == 0)
         {
             return result;
         }
 
-        result.Details[Field] = new JsonObject(_counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));
-        string[] partial = [.. _counts.Where(count => count.Value < Asked).Select(count => $"{count.Value} for {count.Key}")];
-        string others = partial.Length < _counts.Count ? $"; all {Asked} for the others" : "";
+        result.Details[Field] = new JsonObject(Counts.Select(count => KeyValuePair.Create(count.Key, (JsonNode?)count.Value)));
+        string[] partial = [.. Counts.Where(count => count.Value < Asked).Select(count => $"{count.Value} for {count.Key}")];
+        string others = partial.Length < Counts.Count ? $"; all {Asked} for the others" : "";
         string counts = partial is [] ? $"all {Asked}" : string.Join(", ", partial) + others;
         return result.With([], $"Sites that inform each comparison: {counts}.");
     }
 
     private string? Shortfall()
     {
-        var few = _counts.Where(count => count.Value < minSites).GroupBy(count => count.Value, count => $"'{count.Key}'");
+        var few = Counts.Where(count => count.Value < minSites).GroupBy(count => count.Value, count => $"'{count.Key}'");
         string[] clauses = [.. few.Select(names => $"only {names.Key} of the {Asked} sites can inform {Prose.List(names, limit: 5)}")];
         return clauses is [] ? null : string.Join("; ", clauses);
     }
@@ -136,7 +142,7 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
         diagnostics.Add(
             StudyCodes.FewSitesInform.Of($"{Prose.Capitalised(finding)}, because the others lack events or variation. {consequence}")
         );
-        return RequireConsentAsync(_counts.Values.Min());
+        return RequireConsentAsync(Counts.Values.Min());
     }
 
     /// <summary>For each set of columns, the sites at which every one varies within an informative stratum.</summary>

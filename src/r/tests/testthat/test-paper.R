@@ -13,6 +13,7 @@ study <- suppressWarnings(rehearse(sites, task = "study", schema = schema, progr
   quasi = list(task = "regression", formula = visits ~ arm + age, family = quasipoisson),
   risk = list(task = "regression", formula = rash ~ arm + age, family = binomial("log")),
   cox = list(task = "cox", formula = Surv(days, died) ~ arm + age, at = list("arm", age = c(55, 65)), times = 300),
+  periods = list(task = "cox", formula = Surv(days, died) ~ tt(arm), periods = 300),
   imputed = list(task = "regression", formula = age ~ arm + score, imputations = 3),
   curves = list(task = "survival", formula = Surv(days, died) ~ arm)
 )))
@@ -40,9 +41,19 @@ test_that("the functions of survival work on a Cox model, or say what to call in
   reference <- survival::coxph(Surv(days, died) ~ arm + age + strata(site), pooled)
   expect_equal(drop1(fits$cox, test = "Chisq")$Chisq, drop1(reference, ~ arm + age, test = "Chisq")$LRT[-1], tolerance = 1e-6)
   expect_equal(rownames(drop1(fits$cox, ~ age)), "age")
+  expect_equal(extractAIC(fits$cox), extractAIC(reference), tolerance = 1e-6)
   expect_error(survival::cox.zph(fits$cox), "ph_test", class = "demofl_error")
   expect_error(survival::survfit(fits$cox), "at = ", class = "demofl_error")
   expect_error(survival::concordance(fits$cox), "validate", class = "demofl_error")
+})
+
+test_that("an effect by period has R's name of its category", {
+  expect_match(names(coef(fits$periods, names = "R")), "^arm[a-z]+:period")
+})
+
+test_that("curves can have a logarithmic axis", {
+  withr::local_pdf(NULL)
+  expect_no_error(plot(fits$curves, log = "y", ylim = c(0.1, 1)))
 })
 
 test_that("a Cox model draws its forest or its standardised curves", {

@@ -51,6 +51,18 @@ internal sealed class GroupEntries
     /// <summary>The rows that enter after an edge.</summary>
     public double After(int edge) => _fromCell[(2 * edge) + 2];
 
+    /// <summary>Whether an event occurs among few rows at risk, while enough are still to enter.</summary>
+    public bool StartsThin(SurvivalCurve fromStart, int minRows)
+    {
+        return fromStart.Points.Where(IsThin).Any();
+
+        bool IsThin(SurvivalPoint point, int edge)
+        {
+            double atRisk = point.AtRisk + point.Exits.Before - _fromCell[(2 * edge) + 1];
+            return point.Exits.EventsBefore + point.Exits.EventsAtEnd > 0 && atRisk < minRows && After(edge) >= minRows;
+        }
+    }
+
     /// <summary>Corrects a curve that has all rows at risk from the start. A row that enters inside an interval counts half there.</summary>
     public SurvivalCurve Correct(SurvivalCurve fromStart)
     {

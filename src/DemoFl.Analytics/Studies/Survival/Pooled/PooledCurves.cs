@@ -43,7 +43,16 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
         {
             Weights = weight is null ? null : new StudyRound.Reals(2 * cells.Count, rows => cells.Weigh(rows, weight)),
         };
-        return PooledEstimates.Read(await ListsOfAsync(round), steps, times);
+        var lists = await ListsOfAsync(round);
+        if (lists.Count == 1)
+        {
+            throw new StudyRefusal(
+                $"fewer than {study.MinRows} rows have entered at an early event, and the whole curve would rest on them; start later, as "
+                    + "in Surv(pmax(entry, 50), exit, died) with the filter exit > 50"
+            );
+        }
+
+        return PooledEstimates.Read(lists, steps, times);
 
         IEnumerable<long> Count(StudyRows rows) => cells.CountRows(rows).Concat(entries?.CountRows(rows) ?? []);
 
@@ -53,7 +62,7 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
             {
                 Entries = entries?.In(counts[cells.Count..]),
             };
-            return whole.AtSteps(steps, ratios, horizon);
+            return whole.StartsThin ? [[]] : whole.AtSteps(steps, ratios, horizon);
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class WholeCurves(ExitCells cells, double[] counts, double[] wei
     /// <summary>By group; null without delayed entry.</summary>
     public GroupEntries[]? Entries { get; init; }
 
+    /// <summary>Whether a curve with delayed entry would rest on few rows at an early event.</summary>
+    public bool StartsThin => Entries?.Where((entries, group) => entries.StartsThin(CurveOf(group), minRows)).Any() ?? false;
+
     private IEnumerable<int> Intervals => Enumerable.Range(0, cells.Intervals);
 
     /// <summary>The lists that <see cref="PooledEstimates.Read"/> takes.</summary>

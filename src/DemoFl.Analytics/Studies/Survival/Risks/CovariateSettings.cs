@@ -91,7 +91,7 @@ internal static class CovariateSettings
 
         SetValue Labelled(double value)
         {
-            string shown = column.HasLevels ? column.Levels[(int)value] : ResultTable.TextOf(value);
+            string shown = column.HasLevels ? column.Levels[(int)value] : ResultTable.ExactTextOf(value);
             return new SetValue(field, value, $"{column.Name} = {shown}");
         }
     }

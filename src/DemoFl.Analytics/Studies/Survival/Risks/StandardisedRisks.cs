@@ -40,7 +40,9 @@ internal sealed class StandardisedRisks(CoxAnalysis cox, FittedModel model, Surv
         double[] stored = await model.Study.Sums.AskAsync(new StudyRound.Reals(values, SumsAt) { Redact = Estimates });
         if (stored is [])
         {
-            throw new StudyRefusal("a value in at leaves a term undefined, or is a category without rows; choose other values");
+            throw new StudyRefusal(
+                "a value in at leaves a term undefined, or is a category without rows; list the others, as in stage = c('I', 'II')"
+            );
         }
 
         var estimates = stored.Chunk(2).Select(pair => pair[1] < 0 ? null : new RiskEstimate(pair[0], pair[1]));

@@ -28,6 +28,11 @@ internal sealed class FittedScore : ScoreSource
     {
         _file = file;
         _formula = file.Trained is null ? new FormulaPredictor(FormulaModel.Parse(file.Content)) : null;
+        if (_formula?.Model.Competing is { } competing)
+        {
+            throw new ExpressionException(competing, "a validation takes no Fine-Gray model, because it would censor the competing events");
+        }
+
         _schema = _formula?.Schema ?? file.Trained!.ParseSchema();
         _columns = new ModelColumns(_schema, analysis.Scope);
         var inputFields = _formula?.LinearPredictor.Fields ?? [.. _schema.Inputs];
