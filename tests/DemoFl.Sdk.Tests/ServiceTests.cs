@@ -93,8 +93,9 @@ public sealed class ServiceTests : FolderTests
         // A link can be replaced by a file in one step. A folder cannot, and the server would create it again in between.
         Directory.CreateDirectory(Folder["server"]);
         Directory.CreateSymbolicLink(Folder["server", "jobs"], Directory.CreateDirectory(Folder["disk"]).FullName);
-        await using var service = await Service.StartAsync(Folder);
-        var role = service.Host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single();
+        var service = await Service.StartAsync(Folder);
+        using var host = service.Host;
+        var role = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single();
         int job = await service.Client.SubmitAsync(JobOf(2));
         try
         {
@@ -104,6 +105,7 @@ public sealed class ServiceTests : FolderTests
             await Assert.ThrowsAsync<FederationException>(() => role.ExecuteTask!.WaitAsync(InTime));
 
             Assert.Equal(1, Environment.ExitCode);
+            await Assert.ThrowsAsync<FederationException>(() => host.StopAsync());
         }
         finally
         {

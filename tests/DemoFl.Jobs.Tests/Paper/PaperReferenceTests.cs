@@ -33,7 +33,7 @@ public sealed class PaperReferenceTests(ITestOutputHelper output) : InMemoryFold
         await Cohorts.RunRAsync("reference.R", [Folder.Path, .. cohorts]);
         foreach (string cohort in cohorts)
         {
-            var sites = Cohorts.SitesOf(Folder, await File.ReadAllLinesAsync(Folder[$"{cohort}.csv"]));
+            var sites = Cohorts.SitesOf(Folder, await File.ReadAllLinesAsync(Folder[$"{cohort}.rows"]));
             sites.KeepsBooks = false;
             foreach (string block in (await File.ReadAllTextAsync(Folder[$"{cohort}.txt"])).Trim().Split("\n\n"))
             {

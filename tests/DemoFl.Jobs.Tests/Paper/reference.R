@@ -1,4 +1,4 @@
-# Rscript reference.R FOLDER COHORT...: writes each cohort's rows to FOLDER/COHORT.csv, and R's answers to FOLDER/COHORT.txt.
+# Rscript reference.R FOLDER COHORT...: writes each cohort's rows to FOLDER/COHORT.rows, and R's answers to FOLDER/COHORT.txt.
 # A cohort is a seed, or the name of a real table. With DEMOFL_DRAWS, standardised risks are also compared with riskRegression.
 arguments <- commandArgs(TRUE)
 source(file.path(dirname(sub("--file=", "", grep("--file=", commandArgs(), value = TRUE))), "cohorts.R"))
@@ -158,6 +158,6 @@ for (name in arguments[-1]) {
     families(d, "arm + age + stage", "arm + age + stage"), families(d, "arm + age + factor(site)", "arm + age + strata(site)"),
     curves(d), models(d), if (nzchar(Sys.getenv("DEMOFL_DRAWS"))) of_risk_regression(d)
   )
-  write.csv(d, file.path(arguments[1], paste0(name, ".csv")), row.names = FALSE, quote = FALSE)
+  write.csv(d, file.path(arguments[1], paste0(name, ".rows")), row.names = FALSE, quote = FALSE)
   writeLines(paste(trimws(blocks), collapse = "\n\n"), file.path(arguments[1], paste0(name, ".txt")))
 }

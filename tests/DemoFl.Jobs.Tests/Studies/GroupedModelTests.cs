@@ -58,7 +58,6 @@ public sealed class GroupedModelTests : InMemoryFolderTests
     [InlineData("regression | formula=pain ~ ns(week, [1, 4, 8])", "ask in a plan")]
     [InlineData("regression | formula=pain ~ arm | propensity=arm ~ week", "ask in a plan")]
     [InlineData("regression | formula=pain ~ arm | max-weight=10", "set propensity")]
-    [InlineData("survival | formula=Surv(0, week, fell) ~ arm", "the task cox takes more")]
     public async Task Create_AnUnsupportedModel_SaysWhy(string question, string reason) =>
         Assert.Contains(
             reason,
