@@ -12,83 +12,93 @@ public sealed class ShareFormTests(Chromium chromium)
 {
     [BrowserFact]
     public Task Problems_OfAListingsSchema_NameTheFormsControls() =>
-        TryAsync(async (market, _, owner) =>
-        {
-            var form = await UploadAsync(market, owner);
-            var weight = await MapAsync(form);
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                var form = await UploadAsync(market, owner);
+                var weight = await MapAsync(form);
 
-            await SaysAsync(form.Locator("#share-notes"), "choose its “Column in my file”");
-            await weight.GetByLabel("Column in my file").SelectOptionAsync("grams");
+                await SaysAsync(form.Locator("#share-notes"), "choose its “Column in my file”");
+                await weight.GetByLabel("Column in my file").SelectOptionAsync("grams");
 
-            await SaysAsync(form.Locator("#share-problems"), "set “Multiply by”");
-            await SaysAsync(form.Locator("#share-problems"), "fill in its “Codes”");
-            Assert.DoesNotContain("MAPPING", await form.InnerTextAsync(), StringComparison.Ordinal);
-        });
+                await SaysAsync(form.Locator("#share-problems"), "set “Multiply by”");
+                await SaysAsync(form.Locator("#share-problems"), "fill in its “Codes”");
+                Assert.DoesNotContain("MAPPING", await form.InnerTextAsync(), StringComparison.Ordinal);
+            }
+        );
 
     [BrowserFact]
     public Task Mapping_WithCommasBetweenValues_AsksForSemicolons() =>
-        TryAsync(async (market, _, owner) =>
-        {
-            var form = await UploadAsync(market, owner);
-            var weight = await MapAsync(form);
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                var form = await UploadAsync(market, owner);
+                var weight = await MapAsync(form);
 
-            await EnterAsync(form.GetByLabel("Codes for"), "x = female, y = male");
-            await SaysAsync(form.Locator(".wrong"), "The codes of sex have “x = female, y = male”. Separate them by semicolons");
-            await EnterAsync(weight.GetByLabel("Values that mean missing"), "98,99");
-            await SaysAsync(form.Locator(".wrong"), "The missing values of weight have “98,99”. Separate them by semicolons");
-        });
+                await EnterAsync(form.GetByLabel("Codes for"), "x = female, y = male");
+                await SaysAsync(form.Locator(".wrong"), "The codes of sex have “x = female, y = male”. Separate them by semicolons");
+                await EnterAsync(weight.GetByLabel("Values that mean missing"), "98,99");
+                await SaysAsync(form.Locator(".wrong"), "The missing values of weight have “98,99”. Separate them by semicolons");
+            }
+        );
 
     [BrowserFact]
     public Task Preview_ThatAnswersAfterFurtherChanges_LosesNoneOfThem() =>
-        TryAsync(async (market, _, owner) =>
-        {
-            var form = await UploadAsync(market, owner);
-            var weight = await MapAsync(form);
-            var held = new TaskCompletionSource<IRoute>();
-            await owner.Page.RouteAsync("**/preview", route => held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                var form = await UploadAsync(market, owner);
+                var weight = await MapAsync(form);
+                var held = new TaskCompletionSource<IRoute>();
+                await owner.Page.RouteAsync("**/preview", route => held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
 
-            await weight.GetByLabel("Column in my file").SelectOptionAsync("grams");
-            var slowPreview = await held.Task.WaitAsync(Timeouts.Hang);
-            await form.Locator("#share-columns").GetByLabel("score").UncheckAsync();
-            await slowPreview.ContinueAsync();
+                await weight.GetByLabel("Column in my file").SelectOptionAsync("grams");
+                var slowPreview = await held.Task.WaitAsync(Timeouts.Hang);
+                await form.Locator("#share-columns").GetByLabel("score").UncheckAsync();
+                await slowPreview.ContinueAsync();
 
-            await SaysAsync(form.Locator("#share-preview"), "weightsex");
-            await CountsAsync(form.Locator("#share-preview th"), 2);
-        });
+                await SaysAsync(form.Locator("#share-preview"), "weightsex");
+                await CountsAsync(form.Locator("#share-preview th"), 2);
+            }
+        );
 
     [BrowserFact]
     public Task Share_WhileTheMarketIsDown_IsListedWhenItReturns() =>
-        TryAsync(async (market, _, owner) =>
-        {
-            owner.Expected = "status of 50";
-            await market.StopServerAsync();
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                owner.Expected = "status of 50";
+                await market.StopServerAsync();
 
-            var form = await UploadAsync(market, owner);
-            await SaysAsync(form.Locator("#share-schema"), "unavailable while the market is unreachable");
-            await PressAsync(owner, "Share it");
-            await SaysAsync(owner.Page.Locator("#table-list"), "40 rows");
+                var form = await UploadAsync(market, owner);
+                await SaysAsync(form.Locator("#share-schema"), "unavailable while the market is unreachable");
+                await PressAsync(owner, "Share it");
+                await SaysAsync(owner.Page.Locator("#table-list"), "40 rows");
 
-            await market.StartServerAsync();
-            await market.Until(market.Buyer, buyer => ListingsOf(buyer).Contains("own"));
-        });
+                await market.StartServerAsync();
+                await market.Until(market.Buyer, buyer => ListingsOf(buyer).Contains("own"));
+            }
+        );
 
     [BrowserFact]
     public Task Share_ThatFails_KeepsTheFormAndIsListedOnceAfterARetry() =>
-        TryAsync(async (market, member, owner) =>
-        {
-            owner.Expected = "status of 400";
-            var form = await UploadAsync(market, owner);
-            market.RejectsListings = true;
+        TryAsync(
+            async (market, member, owner) =>
+            {
+                owner.Expected = "status of 400";
+                var form = await UploadAsync(market, owner);
+                market.RejectsListings = true;
 
-            await PressAsync(owner, "Share it");
-            await SaysAsync(form.Locator(".wrong"), TriedMarket.Rejection);
-            Assert.Empty(member.Tables);
+                await PressAsync(owner, "Share it");
+                await SaysAsync(form.Locator(".wrong"), TriedMarket.Rejection);
+                Assert.Empty(member.Tables);
 
-            market.RejectsListings = false;
-            await PressAsync(owner, "Share it");
-            await CountsAsync(owner.Page.Locator("#share-form:visible"), 0);
-            Assert.Equal(["Visits", "own"], ListingsOf(market.Buyer).Order(StringComparer.Ordinal));
-        });
+                market.RejectsListings = false;
+                await PressAsync(owner, "Share it");
+                await CountsAsync(owner.Page.Locator("#share-form:visible"), 0);
+                Assert.Equal(["Visits", "own"], ListingsOf(market.Buyer).Order(StringComparer.Ordinal));
+            }
+        );
 
     private static IEnumerable<string> ListingsOf(Member member) =>
         member.Links.Client.TablesAsync(default).Result.Select(listing => listing.Name);

@@ -49,7 +49,10 @@ internal sealed class VectorSpan
         double[][] lower = [.. _products.Values];
         return Array.ConvertAll(places, RowOf);
 
-        double[] RowOf(int i) => Array.ConvertAll(places, j => i > j ? lower[i][j] : lower[j][i]);
+        double[] RowOf(int i)
+        {
+            return Array.ConvertAll(places, j => i > j ? lower[i][j] : lower[j][i]);
+        }
     }
 
     /// <summary>The persons whom some of the vectors may isolate. The sum of a person's rows' leverages bounds their own.</summary>

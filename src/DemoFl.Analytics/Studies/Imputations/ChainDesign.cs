@@ -84,10 +84,12 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
         {
             var byInput = frequent.ToLookup(category => category.Input);
             var others = Enumerable.Range(0, inputs.Length).Where(input => input != target);
-            var predictors = others.SelectMany(input => inputs[input].Levels > 0 ? byInput[input].Skip(1) : [new(input, Level: null)]);
+            var predictors = others.SelectMany(input => inputs[input].Levels > 0 ? byInput[input].Skip(1) : [NumberOf(input)]);
             var levels = byInput[target].Select(category => category.Level!.Value);
             return new ChainTarget(target, [.. levels], [.. predictors]);
         }
+
+        static ChainFeature NumberOf(int input) => new(input, Level: null);
     }
 
     private static IEnumerable<ChainFeature> CategoriesOf(int input, int levels) =>

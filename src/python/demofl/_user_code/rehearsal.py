@@ -23,7 +23,7 @@ class Rehearsal(TrainerService):
             code.forget()  # a resumed evaluation has the state of its last model
         self._load(next(iter(states_of_models.values()), earlier))
 
-    def failure(self) -> Optional[Exception]:
+    def failure(self) -> Optional[BaseException]:
         """The trainer's first exception. Its call is not answered, so that no round goes on without this party."""
         return next((error for _, _, error in self._host.failures), None)
 

@@ -62,7 +62,12 @@ internal sealed class PooledCurves(Study study, SurvivalOutcome[] causes, RowExp
             {
                 Entries = entries?.In(counts[cells.Count..]),
             };
-            return whole.StartsThin ? [[]] : whole.AtSteps(steps, ratios, horizon);
+            return whole.StartsThin
+                ?
+                [
+                    [],
+                ]
+                : whole.AtSteps(steps, ratios, horizon);
         }
     }
 

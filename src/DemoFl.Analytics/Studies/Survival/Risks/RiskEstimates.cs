@@ -32,7 +32,10 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
     {
         return all[0] with { ByTime = [.. all[0].ByTime.Select(PooledStep)] };
 
-        RiskEstimate?[] PooledStep(RiskEstimate?[] first, int step) => [.. first.Select((_, estimand) => Pooled(step, estimand))];
+        RiskEstimate?[] PooledStep(RiskEstimate?[] first, int step)
+        {
+            return [.. first.Select((_, estimand) => Pooled(step, estimand))];
+        }
 
         RiskEstimate? Pooled(int step, int estimand)
         {
