@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Analytics.Studies;
 
 namespace DemoFl.Cli.Commands.Stats;
 
@@ -133,12 +134,12 @@ internal static class StudyCommands
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of case weights; 0 omits a row.");
 
-    private static Option<string?> Family() =>
-        Text(
-            "--family",
-            "GLM family: gaussian (numbers); binomial or log-binomial (two categories); poisson, quasipoisson or negative-binomial "
-                + "(counts). Default: by the outcome's type."
-        );
+    private static Option<string?> Family()
+    {
+        var family = Text("--family", "GLM family. Default: gaussian for numbers, and binomial for two categories.");
+        family.CompletionSources.Add([.. GlmVariant.All.Select(variant => variant.Name)]);
+        return family;
+    }
 
     private static Option<string?> Imputations() =>
         Text("--imputations", "Impute missing covariates this many times, e.g. 20, and pool the fits. Default: leave such rows out.");
