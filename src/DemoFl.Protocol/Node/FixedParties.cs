@@ -53,8 +53,9 @@ internal sealed class FixedParties
             return null;
         }
 
-        bool mayExpose = !IsFixed(round) && !_settings.Policy.AllowsContinue;
-        return _sites?.Refusal(round, IsOneGroup(round), mayExpose);
+        // An owner who lets single sites join and leave a job has accepted that its sites differ from an earlier job's too.
+        bool mayExpose = !IsFixed(round);
+        return mayExpose && _settings.Policy.AllowsContinue ? null : _sites?.Refusal(round, IsOneGroup(round), mayExpose);
     }
 
     /// <summary>The input for the party's round, or null. A prepared answer is held back until the set is stored.</summary>

@@ -26,7 +26,7 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
     /// <summary>The refusal of a round whose sites need the owner's approval, or null.</summary>
     /// <param name="round">The round request.</param>
     /// <param name="isFixed">Whether its parties are those of every round.</param>
-    /// <param name="mayExpose">Whether the run's own sums can differ by one site, and the owner has not accepted that in advance.</param>
+    /// <param name="mayExpose">Whether the run's own sums can differ by one site.</param>
     public Decline? Refusal(RoundOrder round, bool isFixed, bool mayExpose)
     {
         // A sample stands for the job's sites if the server has not named them.

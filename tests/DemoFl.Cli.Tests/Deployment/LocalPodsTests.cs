@@ -31,7 +31,8 @@ public sealed class LocalPodsTests : FolderTests
         for (int i = 0; name == "production" && i < 5; i++)
         {
             string state = pods.VolumeOf($"demofl-node-{i}-state");
-            await Demofl.RunAsync("approve 1 --wait 2m --keys", state).SucceededAsync();
+            await Demofl.RunAsync("approve 1 --show --wait 2m --keys", state).SucceededAsync();
+            await Demofl.RunAsync("approve 1 --keys", state).SucceededAsync();
         }
 
         using (var log = guide.Start(submit.Split('<')[0].Replace("submit /dev/stdin --name first", "logs 1 --json", StringComparison.Ordinal)))
