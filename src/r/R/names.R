@@ -11,8 +11,8 @@ coefficient_table <- function(fit, names) {
     return(table)
   }
   if (!has_model(fit)) {
-    # Without a fitted formula, each coefficient has one variable.
-    table$term <- sub("\\[T\\.(.*)\\]$", "\\1", sub("^Intercept$", "(Intercept)", table$term))
+    # Without a fitted formula, a coefficient has one variable, or also its period.
+    table$term <- sub("\\[T\\.(.*?)\\](:period\\[.*)?$", "\\1\\2", perl = TRUE, x = sub("^Intercept$", "(Intercept)", table$term))
     return(table)
   }
   model <- stored_model(fit)
@@ -110,14 +110,11 @@ r_names <- function(parts, model, variables) {
     stored <- colnames(parts)[column]
     field <- model$fields[[stored]]
     is_bare <- variables[column] == quoted_name(stored)
-    # A term in tt() has its period after its category.
-    suffixes <- sub(":period\\[.*$", "", parts[rows, column])
-    periods <- substring(parts[rows, column], nchar(suffixes) + 1)
-    levels <- r_levels(suffixes, field, is_bare)
+    levels <- r_levels(parts[rows, column], field, is_bare)
     if (is.null(field)) {
       levels <- r_intervals(levels, cut_of(stored, definitions))
     }
-    parts[rows, column] <- paste0(variables[column], levels, periods)
+    parts[rows, column] <- paste0(variables[column], levels)
   }
   names <- vapply(seq_len(nrow(parts)), function(row) paste(stats::na.omit(parts[row, ]), collapse = ":"), "")
   ifelse(nzchar(names), names, sub("^Intercept$", "(Intercept)", rownames(parts)))
