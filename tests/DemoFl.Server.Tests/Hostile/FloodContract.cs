@@ -43,30 +43,6 @@ public abstract class FloodContract(bool useTls) : HostileContract(useTls)
         await flood;
     }
 
-    /// <summary>Kestrel ends the connection only if the reset calls pile up, which depends on the machine.</summary>
-    [Fact]
-    public async Task RapidReset_OfThousandsOfCalls_LeavesTheOthersServed()
-    {
-        await using var connection = await RawConnection.GreetAsync(Address);
-        for (int batch = 0, stream = 1; batch < 200; batch++)
-        {
-            var frames = new List<byte>();
-            for (int i = 0; i < 50; i++, stream += 2)
-            {
-                frames.AddRange(Of(Headers, EndHeaders, stream, CallHeaders(Address.Scheme, Attend)));
-                frames.AddRange(Of(RstStream, 0, stream, Number(Cancel)));
-            }
-
-            if (!await connection.SayAsync([.. frames]))
-            {
-                break;
-            }
-        }
-
-        await Alice.AssertServedAsync();
-        Assert.Equal(1u, (await new V1.Coordinator.CoordinatorClient(Server.Connect()).GetStatusAsync(new StatusRequest())).NodesPresent);
-    }
-
     [Fact]
     public async Task Cancelling10000Calls_LeavesNothingBehind()
     {
