@@ -110,7 +110,7 @@ internal sealed class NodeCommand
 
     private readonly Option<bool> _allowContinue = new("--allow-continue")
     {
-        Description = "Join training with on-party-lost: continue unasked, with any sites. If this site drops out, the sums reveal its update.",
+        Description = "Join training with on-party-lost: continue unasked, with any sites. The sums can then reveal one site's update.",
     };
 
     private readonly Option<bool> _approveRoster = new(Flags.ApproveRoster)

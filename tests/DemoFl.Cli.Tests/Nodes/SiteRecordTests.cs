@@ -115,6 +115,20 @@ public sealed class SiteRecordTests : FolderTests
         Assert.Equal(DeclineCause.ChangedSites, sites.Refusal(OrderOf(run: 2, sites: 3), isFixed: false, mayExpose: false)?.Cause);
     }
 
+    [Theory]
+    [InlineData(true, false, null)]
+    [InlineData(true, true, DeclineCause.ChangedSites)]
+    [InlineData(false, false, DeclineCause.ChangedSites)]
+    internal void Refusal_OneSiteMoreThanEarlier_IsWaivedOnlyForAnAllowedContinue(bool allowsContinue, bool isFixed, DeclineCause? cause)
+    {
+        Read().Add(new SiteSet(new RunId(1), SitesOf(4), SiteSetKind.Fixed, kMin: 3));
+        var policy = new NodePolicy { AllowsContinue = allowsContinue };
+        var settings = new NodeSettings(new RunId(2), SitesOf(1)[0], default, CanLead: true, policy) { Sites = ReadForStrictCode() };
+        var order = OrderOf(run: 2, sites: 5) with { Terms = new(TableRun.Filling, default, 2), HasFixedParties = isFixed };
+
+        Assert.Equal(cause, new FixedParties(settings).Refusal(order)?.Cause);
+    }
+
     [Fact]
     public void StrictCode_ASiteDropsOutLater_RecordsTheFirstRoundAndAsksNothing()
     {
