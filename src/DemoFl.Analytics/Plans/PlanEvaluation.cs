@@ -109,10 +109,8 @@ internal sealed class PlanEvaluation
             var rows = preview.RowsOf(study);
             var use = BaselineUse.Of(study, rows.Table, rows.Count)!;
             uses ??= [.. new EdgeLog(source).Risks()];
-            if (
-                use.FindingOf(question.Name, (CoxAnalysis)study.Analysis, Math.Max(question.Sites.Length, _plan.MinSites), uses) is
-                { } found
-            )
+            int sites = Math.Max(question.Sites.Length, _plan.MinSites);
+            if (use.FindingOf(question.Name, (CoxAnalysis)study.Analysis, sites, uses) is { } found)
             {
                 yield return found;
             }

@@ -307,7 +307,8 @@ internal sealed partial class RunCommand
 
         if (result.ExitCode == ExitCode.Interrupted)
         {
-            output.WriteLine($"Resume with: {ProgramName.Current} {(isSimulated ? "simulate" : "run")} ... --folder {result.Folder} --resume");
+            string command = isSimulated ? "simulate" : "run";
+            output.WriteLine($"Resume with: {ProgramName.Current} {command} ... --folder {result.Folder} --resume");
         }
     }
 

@@ -60,7 +60,8 @@ internal sealed class ParameterLayout
     }
 
     /// <summary>The positions of the <see cref="RoundSums"/>.</summary>
-    internal Range[] Sums => field ??= [.. Ranges().Where((_, t) => _tensors[t].Name.StartsWith(RoundSums.Prefix, StringComparison.Ordinal))];
+    internal Range[] Sums =>
+        field ??= [.. Ranges().Where((_, t) => _tensors[t].Name.StartsWith(RoundSums.Prefix, StringComparison.Ordinal))];
 
     /// <summary>The tensor that holds an element of the vector.</summary>
     internal TensorShape TensorAt(int element) => _tensors.Where((_, t) => _offsets[t] <= element).Last();

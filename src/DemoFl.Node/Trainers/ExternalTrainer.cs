@@ -362,7 +362,8 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
         try
         {
             var request = new HealthCheckRequest { Service = ServiceName };
-            var health = await new Health.HealthClient(new GuardedInvoker(Channel)).CheckAsync(request, Options(CheckDeadline, cancellation));
+            var client = new Health.HealthClient(new GuardedInvoker(Channel));
+            var health = await client.CheckAsync(request, Options(CheckDeadline, cancellation));
             return health.Status == HealthCheckResponse.Types.ServingStatus.Serving ? null : $"its health is {health.Status}";
         }
         catch (RpcException e) when (cancellation.IsCancellationRequested)

@@ -54,7 +54,7 @@ internal sealed record TreeSettings
     /// <summary>Seed for row and column sampling.</summary>
     public ulong Seed { get; init; } = 1;
 
-    /// <summary>The <see cref="Trees.RowWeights.Text"/> of the column of weights; null for none, which the stored form leaves out.</summary>
+    /// <summary>The <see cref="Trees.RowWeights.Text"/> of the weights; null for none, which the stored form leaves out.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RowWeights { get; init; }
 

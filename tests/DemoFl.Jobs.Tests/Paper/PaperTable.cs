@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Paper;
 
-/// <summary>Three sites with unlike hazards and sizes. A fifth lack the marker and the stage, and only the first patient lacks gap.</summary>
+/// <summary>Three sites with unlike hazards and sizes. A fifth lack marker and stage, and only the first patient lacks gap.</summary>
 internal static class PaperTable
 {
     public static readonly int[] Sizes = [240, 180, 300];
