@@ -1,14 +1,19 @@
+using MathNet.Numerics;
+
 namespace DemoFl.Learning;
 
 /// <summary>
 /// Student's t distribution, or the standard normal for infinite degrees of freedom. Accurate to about 11 significant digits, also far in
-/// the tails.
+/// the tails. Math.NET's incomplete beta function is off by a relative 4e-9 at 100,000 degrees of freedom, and by more above that.
 /// </summary>
 /// <param name="Freedom">Degrees of freedom, above 0.</param>
 internal readonly record struct StudentDistribution(double Freedom)
 {
     /// <summary>Above these degrees of freedom, the normal approximation is more accurate and avoids a long continued fraction.</summary>
     private const double Large = 1e5;
+
+    /// <summary>From this argument on, the truncation error of Stirling's series is below double precision.</summary>
+    private const double StirlingFrom = 15;
 
     /// <summary>The normal distribution.</summary>
     public static StudentDistribution Normal => new(double.PositiveInfinity);
@@ -29,12 +34,12 @@ internal readonly record struct StudentDistribution(double Freedom)
 
         if (double.IsInfinity(Freedom))
         {
-            return NormalTails(size / Math.Sqrt(2));
+            return SpecialFunctions.Erfc(size / Math.Sqrt(2));
         }
 
         if (Freedom > Large)
         {
-            return NormalTails(NormalOf(size) / Math.Sqrt(2));
+            return SpecialFunctions.Erfc(NormalOf(size) / Math.Sqrt(2));
         }
 
         return StudentTails(size * size / Freedom);
@@ -65,7 +70,7 @@ internal readonly record struct StudentDistribution(double Freedom)
             return Math.Exp(-t * t / 2) / Math.Sqrt(2 * Math.PI);
         }
 
-        double logGammaRatio = GammaFunction.LogHalfStep(Freedom / 2);
+        double logGammaRatio = LogGammaHalfStep(Freedom / 2);
         double logDecay = (Freedom + 1) / 2 * Log1P(t * t / Freedom);
         return Math.Exp(logGammaRatio - logDecay) / Math.Sqrt(Freedom * Math.PI);
     }
@@ -90,7 +95,7 @@ internal readonly record struct StudentDistribution(double Freedom)
         double a = Freedom / 2,
             x = 1 / (1 + ratio),
             rest = ratio / (1 + ratio);
-        double front = Math.Exp(GammaFunction.LogHalfStep(a) - (a * Log1P(ratio))) * Math.Sqrt(rest / Math.PI);
+        double front = Math.Exp(LogGammaHalfStep(a) - (a * Log1P(ratio))) * Math.Sqrt(rest / Math.PI);
         if (ratio == 0)
         {
             return 1;
@@ -128,30 +133,21 @@ internal readonly record struct StudentDistribution(double Freedom)
         }
     }
 
-    /// <summary>erfc(x), by its series near 0 (DLMF 7.6.2) and by its continued fraction elsewhere (DLMF 7.9.1).</summary>
-    private static double NormalTails(double x)
+    /// <summary>ln Γ(x + 1/2) - ln Γ(x) for x > 0, without the cancellation of a direct subtraction when x is in the millions.</summary>
+    private static double LogGammaHalfStep(double x)
     {
-        double front = Math.Exp(-x * x) / Math.Sqrt(Math.PI);
-        if (x >= 2)
+        double steps = 0;
+        for (; x < StirlingFrom; x++)
         {
-            double fraction = x;
-            for (int k = 150; k > 0; k--)
-            {
-                fraction = x + (k / 2.0 / fraction);
-            }
-
-            return front / fraction;
+            steps += Math.Log(x / (x + 0.5));
         }
 
-        double term = x,
-            sum = x;
-        for (int n = 1; term > sum * 1e-17; n++)
-        {
-            term *= 2 * x * x / ((2 * n) + 1);
-            sum += term;
-        }
-
-        return 1 - (2 * front * sum);
+        double r = 1 / (x * x);
+        double series = (17.0 / 14336) - (r * 31 / 18432);
+        series = (1.0 / 640) - (r * series);
+        series = (1.0 / 192) - (r * series);
+        series = (1.0 / 8) - (r * series);
+        return steps + (0.5 * Math.Log(x)) - (series / x);
     }
 
     /// <summary>ln(1 + x), exact for small x (Kahan).</summary>

@@ -1,3 +1,5 @@
+using static MathNet.Numerics.SpecialFunctions;
+
 namespace DemoFl.Learning;
 
 /// <summary>One row's contribution to an IRLS iteration.</summary>
@@ -32,7 +34,7 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
 
     /// <summary>The row's saturated log-likelihood, which converts deviance to likelihood.</summary>
     public static double SaturatedLogLikelihood(RegressionFamily family, double target) =>
-        family == RegressionFamily.Poisson ? (target > 0 ? target * Math.Log(target) : 0) - target - GammaFunction.Log(target + 1) : 0;
+        family == RegressionFamily.Poisson ? (target > 0 ? target * Math.Log(target) : 0) - target - GammaLn(target + 1) : 0;
 
     /// <summary>The same for a proportion of several trials, with the binomial coefficient.</summary>
     public static double SaturatedLogLikelihood(double proportion, double trials)
@@ -43,7 +45,7 @@ internal readonly record struct RowFit(double Residual, double Weight, double De
         }
 
         double events = proportion * trials;
-        double arrangements = GammaFunction.Log(trials + 1) - GammaFunction.Log(events + 1) - GammaFunction.Log(trials - events + 1);
+        double arrangements = GammaLn(trials + 1) - GammaLn(events + 1) - GammaLn(trials - events + 1);
         return arrangements - (trials * Entropy(proportion));
     }
 

@@ -66,12 +66,4 @@ public sealed class StudentDistributionTests
     [InlineData(double.PositiveInfinity, 1.959963984540054)]
     public void Bound_OfFivePercent_IsTheUsualOne(double freedom, double expected) =>
         Assert.InRange(new StudentDistribution(freedom).Bound(0.05) / expected, 1 - 1e-9, 1 + 1e-9);
-
-    [Theory]
-    [InlineData(1, 0)]
-    [InlineData(0.5, 0.5723649429247001)]
-    [InlineData(11, 15.104412573075516)]
-    [InlineData(171, 706.5730622457874)]
-    public void LogGamma_OfKnownValues_IsTheirs(double x, double expected) =>
-        Assert.Equal(expected, GammaFunction.Log(x), 1e-14 * (1 + Math.Abs(expected)));
 }

@@ -70,7 +70,8 @@ internal sealed record NegativeBinomialShape(double Theta, double Error, double 
         double score = ofGammas + Math.Log(theta / both) + ((mean - count) / both);
         double ofMean = ((mean - count) / (both * both)) - (mean / (theta * both));
         double information = Trigamma(theta) - Trigamma(theta + count) + ofMean;
-        double arrangements = GammaFunction.Log(theta + count) - GammaFunction.Log(theta) - GammaFunction.Log(count + 1);
+        double logRising = SpecialFunctions.GammaLn(theta + count) - SpecialFunctions.GammaLn(theta);
+        double arrangements = logRising - SpecialFunctions.GammaLn(count + 1);
         double ofCount = count > 0 ? count * Math.Log(count / (theta + count)) : 0;
         return [score, information, arrangements + ofCount + (theta * Math.Log(theta / (theta + count)))];
     }
