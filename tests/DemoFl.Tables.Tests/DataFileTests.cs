@@ -29,6 +29,15 @@ public sealed class DataFileTests : FolderTests
         }
     }
 
+    [Fact]
+    public void ReadUpTo_GzipWhoseSecondMemberHasADamagedHeader_IsRefused()
+    {
+        byte[] member = Gzip("1,2,3\n");
+        File.WriteAllBytes(Folder["t.gz"], [.. member, 0, .. member[1..]]);
+        using var file = DataFile.Open(Folder["t.gz"]);
+        Assert.Throws<InvalidDataException>(() => file.ReadUpTo(new byte[100]));
+    }
+
     /// <summary>The last bytes are returned for every read size.</summary>
     [Theory]
     [InlineData(1)]

@@ -4,7 +4,8 @@ namespace DemoFl.Tables;
 
 /// <summary>
 /// Decompresses a multi-member gzip file and detects truncation, which GZipStream ignores. A sentinel member is appended to the input; its
-/// content appears only if everything before it was complete.
+/// content appears only if everything before it was complete. GZipStream's strict validation drops, without an error, all members from
+/// one whose header is damaged.
 /// </summary>
 internal sealed class GzipContent : IDisposable
 {
