@@ -28,7 +28,7 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
         {
             Role.Anyone => null,
             Role.Observer when LocalCaller.IsOwnUser(http, settings) => null,
-            Role.Node => RefusalOfNode(run!.Sessions.Find(http.Request.Headers[SessionTable.TokenHeader].ToString()), origin),
+            Role.Node => RefusalOfNode(run!.Sessions, http.Request.Headers[SessionTable.TokenHeader].ToString(), origin),
             Role.Institution => RefusalOfInstitution(http, origin),
             Role.Viewer or Role.Observer => RefusalOfUser(http, origin, AccessRole.Viewer),
             Role.Analyst => RefusalOfUser(http, origin, AccessRole.Analyst),
@@ -54,10 +54,12 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             : null;
     }
 
-    private RpcException? RefusalOfNode(Session? session, CallOrigin origin)
+    private RpcException? RefusalOfNode(SessionTable sessions, string token, CallOrigin origin)
     {
-        if (session is null)
+        if (sessions.Find(token) is not { } session)
         {
+            // A node's calls can still be under way when its session ends, as when its job is set aside.
+            origin.IsRefusalExpected = token.Length > 0;
             return Refused(StatusCode.Unauthenticated, "This call names no live session; join on the control stream first.");
         }
 

@@ -172,6 +172,7 @@ public sealed class RoleTests : FolderTests
         }
 
         await round.Server.AuditedAsync(Refused, "This call names no live session");
+        Assert.DoesNotContain(round.Server.Log.All, line => line.Text.Contains("no live session", StringComparison.Ordinal));
         await after.SubmitAsync(Some.Header(32, node: 2, round: round.Spec.Round.Value), new byte[32]);
         await round.CommitAsync(bobHasSent: true);
     }
