@@ -77,6 +77,7 @@ nav:
       - operate/market.md
   - Operate:
       - operate/data-owners.md
+      - operate/consent.md
       - operate/hardware.md
       - operate/running-code.md
       - operate/server.md
@@ -103,6 +104,8 @@ nav:
       - reference/who-learns-what.md
       - reference/study-details.md
       - reference/training-details.md
+      - reference/code-details.md
+      - reference/operation-details.md
       - reference/admission.md
       - reference/protocol.md
       - reference/files.md
