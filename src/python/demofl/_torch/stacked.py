@@ -13,7 +13,6 @@ from .loop import Loop
 from .objective import NO_EXAMPLES, Objective
 
 _Parties = Union[slice, torch.Tensor]
-_GRADIENT_TOLERANCE = 0.01  # of the largest value; a GPU may multiply with ten bits
 
 
 class Rows(NamedTuple):
@@ -29,26 +28,19 @@ class StackedModule:
 
     def __init__(self, loop: Loop, names: Sequence[str]) -> None:
         self._loop = loop
-        self._start = {name: loop.model.get_parameter(name) for name in names}
+        self.start = {name: loop.model.get_parameter(name) for name in names}
         paths = [name.rpartition(".") for name in names]
         self._slots = [(loop.model.get_submodule(layer)._parameters, leaf) for layer, _, leaf in paths]
         self._vectorised = vmap()(self._run, randomness="error")
 
-    def check(self, fields: Sequence[torch.Tensor]) -> None:
-        """Raises unless the vectorised pass gives this batch the gradient of the plain module."""
-        batch = tuple(field.to(self._loop.device) for field in fields)
-        loss = self._loop.objective.loss(*self._loop.forward(self._loop.model, batch))
-        expected = torch.autograd.grad(loss, list(self._start.values()))
-        twice = {name: _stacked(weight, 2) for name, weight in self._start.items()}
-        gradients, *_ = self._gradients(twice, tuple(torch.stack([field] * 2) for field in batch))
-        for name, plain, stacked in zip(self._start, expected, gradients):
-            if (stacked - plain).abs().max() > _GRADIENT_TOLERANCE * max(float(gradient.abs().max()) for gradient in expected):
-                raise ValueError(f"a vectorised pass gives another gradient of '{name}'")
+    def copies(self, count: int) -> Dict[str, torch.Tensor]:
+        """The start values for this many parties."""
+        return {name: _stacked(weight, count) for name, weight in self.start.items()}
 
     def train(self, parties: Sequence[Rows], plan: Plan, measures: bool) -> Tuple[torch.Tensor, List[Evaluation]]:
         """Each party's trained vector as a row, and its figures of the last epoch. The parties must be in descending order of size."""
         device = self._loop.device
-        weights = {name: _stacked(weight, len(parties)) for name, weight in self._start.items()}
+        weights = self.copies(len(parties))
         velocities = {name: torch.zeros_like(weight) for name, weight in weights.items() if plan.momentum}
         pooled = [torch.cat(field).to(device) for field in zip(*(party.fields for party in parties))]
         sizes = [len(party.fields[0]) for party in parties]
@@ -60,7 +52,7 @@ class StackedModule:
                 plan.check()
                 rows = order[positions].to(device)
                 own = {name: weight[who] for name, weight in weights.items()}
-                gradients, losses, outputs, targets = self._gradients(own, tuple(field[rows] for field in pooled))
+                gradients, losses, outputs, targets = self.gradients(own, tuple(field[rows] for field in pooled))
                 for name, gradient in zip(own, gradients):
                     self._step(name, own[name], gradient, velocities, who, plan)
                     if not isinstance(who, slice):
@@ -70,7 +62,7 @@ class StackedModule:
                         figures[index] = parties[index].objective.add(figures[index], rows.shape[1], *result)
         return _rows_of(list(weights.values())).cpu(), figures
 
-    def _gradients(self, weights: Dict[str, torch.Tensor], batch: Tuple[torch.Tensor, ...]) -> Tuple[Any, ...]:
+    def gradients(self, weights: Dict[str, torch.Tensor], batch: Tuple[torch.Tensor, ...]) -> Tuple[Any, ...]:
         """The gradients, losses, outputs and targets of the parties along the first dimension."""
         leaves = [weight.detach().requires_grad_() for weight in weights.values()]
         losses, outputs, targets = self._vectorised(leaves, batch)
@@ -82,7 +74,7 @@ class StackedModule:
             output, target = self._loop.forward(self._loop.model, batch)
             return self._loop.objective.loss(output, target), output, target
         finally:
-            self._place(self._start.values())
+            self._place(self.start.values())
 
     def _place(self, weights: Iterable[Any]) -> None:
         """Does the work of ``functional_call``, which would take as long as a small module's step."""
@@ -94,7 +86,7 @@ class StackedModule:
     ) -> None:
         """The step of ``torch.optim.SGD``, after FedProx's pull."""
         if plan.proximal:
-            gradient = gradient.add(weight - self._start[name].detach(), alpha=plan.proximal)
+            gradient = gradient.add(weight - self.start[name].detach(), alpha=plan.proximal)
         if plan.weight_decay:
             gradient = gradient.add(weight, alpha=plan.weight_decay)
         if plan.momentum:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, Dict, Hashable, List, Optional, Sequence, Set, Tuple
+from typing import Any, Dict, Hashable, List, Optional, Sequence, Tuple
 
 import torch
 from torch.utils.data import DataLoader, Subset, TensorDataset
@@ -12,16 +12,12 @@ from ..pytorch import PyTorchTrainer, sgd
 from ..trainer import Evaluation, Parameters, Plan, Update
 from .data import shuffler_of
 from .forward import DefaultForward
+from .stack_checks import CannotStack, require_plain, require_same_step
 from .stacked import Rows, StackedModule
-from .state import spelling
 
 _STACKED_VALUES = {"cpu": 1 << 19}
 """The most parameters of all parties in one stack, by the kind of device. On a CPU they should stay in its cache."""
 _STACKED_VALUES_ELSEWHERE = 1 << 27
-
-
-class CannotStack(Exception):
-    """Says why parties train alone."""
 
 
 def kind_of(trainer: PyTorchTrainer) -> Hashable:
@@ -33,14 +29,19 @@ def kind_of(trainer: PyTorchTrainer) -> Hashable:
     steps = trainer._steps
     if trainer._optimizer is not sgd or steps.count or steps.max_grad_norm or steps.scheduler:
         raise CannotStack("the trainers have optimizer=, scheduler=, steps= or max_grad_norm=")
-    data = trainer._dataset._data
-    whole = data.dataset if type(data) is Subset else data
+    whole = _whole_of(trainer._dataset._data)
     if type(whole) is not TensorDataset or trainer._dataset._collate_fn is not None or not trainer._trains:
         raise CannotStack("their data is not a TensorDataset, or a Subset of one, without collate_fn=")
     fields = tuple((field.shape[1:], field.dtype, field.device) for field in whole.tensors)
     objective = trainer._loop.objective
     forward = None if isinstance(trainer._loop.forward, DefaultForward) else id(trainer._loop.forward)
     return id(trainer.model), forward, _identity_of(objective._loss), objective.is_summed, trainer.evaluates, repr(trainer._classes), fields
+
+
+def bytes_of(trainer: PyTorchTrainer) -> Dict[int, int]:
+    """The sizes of the tensors behind a trainer's datasets, by their addresses. Parties may share them."""
+    fields = [field for data in trainer._examples() for field in getattr(_whole_of(data), "tensors", ()) if torch.is_tensor(field)]
+    return {field.data_ptr(): field.numel() * field.element_size() for field in fields}
 
 
 class Group:
@@ -57,14 +58,13 @@ class Group:
         if len({plan.learning_rate for plan in plans}) > 1:
             raise CannotStack("schedule= gives them different learning rates")
         with first._modes.training():
-            first._load(parameters)
-            names = list(spelling(parameters, first.model))
+            names = list(first._load(parameters)[1])
+            require_plain(first.model, names)
             stack = StackedModule(first._loop, names)
             rows = [_rows_of(trainer, plan) for (trainer, _), plan in zip(parties, plans)]
             if not self._is_checked:
-                _require_plain(first.model, set(names))
                 with seeded(plans[0]):
-                    stack.check([field[:plans[0].batch_size] for field in rows[0].fields])
+                    require_same_step(first._loop, stack, [field[:plans[0].batch_size] for field in rows[0].fields])
                 self._is_checked = True
             validations = [_validation_of(trainer, plan) for (trainer, _), plan in zip(parties, plans)]
             trained: Dict[int, Tuple[memoryview, Evaluation]] = {}
@@ -83,22 +83,16 @@ class Group:
         return [by_size[at:at + count] for at in range(0, len(by_size), count)]
 
 
+def _whole_of(data: Any) -> Any:
+    return data.dataset if type(data) is Subset else data
+
+
 def _identity_of(loss: Any) -> Hashable:
     """Each trainer may have its own instance of one of PyTorch's losses."""
     is_builtin = isinstance(loss, torch.nn.Module) and type(loss).__module__ == "torch.nn.modules.loss"
     if is_builtin and not [*loss.buffers(), *loss.children()]:
         return type(loss), tuple(item for item in vars(loss).items() if not item[0].startswith("_"))
     return id(loss)
-
-
-def _require_plain(model: torch.nn.Module, names: Set[str]) -> None:
-    if any(True for _ in model.buffers()):
-        raise CannotStack("the module has buffers")
-    if any(layer._forward_hooks or layer._forward_pre_hooks or layer._backward_hooks for layer in model.modules()):
-        raise CannotStack("the module has hooks")
-    trained = {name: weight for name, weight in model.state_dict(keep_vars=True).items() if weight.requires_grad}
-    if trained.keys() != names or any(weight.dtype != torch.float32 or weight._backward_hooks for weight in trained.values()):
-        raise CannotStack("the job's tensors are not just the module's trained parameters, untied, without hooks and in float32")
 
 
 def _rows_of(trainer: PyTorchTrainer, plan: Plan) -> Rows:
