@@ -193,7 +193,7 @@ class PyTorchTrainer:
         with self._modes.training():
             selection = self._selection()
             shapes = dict(job.tensors) or {name: selection.state.shape(name) for name in selection.default()}
-            own = spelling(shapes, self.model)
+            own = spelling(shapes, self.model, selection.state.entries)
             try:
                 selection.check_job(own)
                 selection.check_omissions(job, own, self._checks_frozen)
@@ -361,7 +361,8 @@ class PyTorchTrainer:
 
     def _load(self, parameters: Parameters) -> Tuple[Selection, Parameters]:
         """Also gives the arrays under the module's names."""
-        selection, own = self._selection(), spelling(parameters, self.model)
+        selection = self._selection()
+        own = spelling(parameters, self.model, selection.state.entries)
         selection.load(own)
         return selection, own
 

@@ -253,7 +253,9 @@ class SklearnTrainer:
 
     def _set_alpha(self, weight_decay: Optional[float]) -> None:
         if hasattr(self._original, "alpha"):
-            self.estimator.set_params(alpha=self._original.alpha if weight_decay is None else weight_decay)
+            alpha = self._original.alpha if weight_decay is None else weight_decay
+            if alpha is not self.estimator.alpha:  # set_params() inspects the class anew each time
+                self.estimator.set_params(alpha=alpha)
             if getattr(self.estimator, "learning_rate", None) == "optimal":
                 self.estimator.set_params(learning_rate="constant", eta0=1.0)  # that schedule divides by alpha; the job's lr replaces it
         elif weight_decay:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 from typing import Any, Collection, Dict, Optional
 
 import numpy as np
@@ -107,9 +108,14 @@ def descend(estimator: Any, original: Any, data: Examples, plan: Plan, keys: Opt
         estimator.partial_fit(data.features, data.labels)
 
 
+@functools.lru_cache(maxsize=None)
+def _defaults_of(kind: type) -> Dict[str, Any]:
+    return kind().get_params()
+
+
 def _warn_of_replaced(original: Any, settings: Dict[str, Any], keys: Optional[Collection[str]]) -> None:
     """Warns of settings that the job replaces without naming them, as when its start file lacks the estimator's."""
-    usual = (next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))().get_params()
+    usual = _defaults_of(next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))
     if original.learning_rate not in ("constant", usual["learning_rate"]):
         warn(
             "estimator-setting-replaced", "learning_rate",

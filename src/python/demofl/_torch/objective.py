@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import operator
 from typing import Any, Callable, Mapping, Optional, Tuple
 
 import torch
@@ -109,11 +110,14 @@ def right_answers(output: Any, target: Any, threshold: Optional[float] = None) -
         return None
     if scores.dim() not in (1, 2) or target.shape not in ((len(scores),), (len(scores), 1)):
         return None
-    labels = target.reshape(-1)
+    # As lists, because the ten operations on small tensors would take a third of a small module's step.
+    labels = target.reshape(-1).tolist()
     if scores.numel() == len(labels):
-        if threshold is None or not ((labels == 0) | (labels == 1)).all():
+        if threshold is None or not set(labels) <= {0, 1}:
             return None
-        return int(((scores.reshape(-1) > threshold) == labels.bool()).sum())
-    if labels.is_floating_point() or not ((labels >= 0) & (labels.long() < scores.shape[1])).all():
+        predicted = (scores.reshape(-1) > threshold).tolist()
+    elif target.is_floating_point() or min(labels) < 0 or max(labels) >= scores.shape[1]:
         return None
-    return int((scores.argmax(dim=1) == labels).sum())
+    else:
+        predicted = scores.argmax(dim=1).tolist()
+    return sum(map(operator.eq, predicted, labels))

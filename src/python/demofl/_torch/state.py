@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Set, Tuple, TypeVar
+from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Optional, Set, Tuple, TypeVar
 
 import numpy as np
 import torch
@@ -44,7 +44,9 @@ class ModuleState:
         """The constants of frozen, quantised layers. Those that ``state_dict()`` computes are not in ``tensors``."""
         quantised_layers = {path for path, layer in self.modules.items() if _is_quantised(layer)}
         again = model.state_dict(keep_vars=True)
-        for name, value in model.state_dict().items():
+        self.entries = list(again)
+        """The keys of ``state_dict()``."""
+        for name, value in self._detached(again).items():
             if name.rpartition(".")[2] == EXTRA_STATE:
                 self._add_extra(name, value)
             elif not torch.is_tensor(value):
@@ -121,6 +123,13 @@ class ModuleState:
         change = np.subtract(result, loaded, out=np.zeros_like(result), where=result != loaded)
         return np.asarray(received + change, dtype=np.float32)
 
+    def _detached(self, entries: Mapping[str, Any]) -> Mapping[str, Any]:
+        """A second ``state_dict()`` shows which entries are copies. The usual module has only its own tensors, and needs none."""
+        own = {id(tensor) for layer in self.modules.values() for tensor in [*layer._parameters.values(), *layer._buffers.values()]}
+        if all(id(value) in own and value is not None for value in entries.values()):
+            return {name: tensor.detach() for name, tensor in entries.items()}
+        return self.model.state_dict()
+
     def _add_quantised(self, layers: Set[str]) -> None:
         for name, tensor in self.tensors.items():
             is_trained = name in self.parameters and self.parameters[name].requires_grad
@@ -137,9 +146,12 @@ class ModuleState:
                 self.objects.append(path)
 
 
-def spelling(values: Mapping[str, _Value], model: torch.nn.Module) -> Dict[str, _Value]:
-    """The values in their order, under the module's names. Either may have come from ``torch.compile`` or a data-parallel wrapper."""
-    names = list(model.state_dict(keep_vars=True))
+def spelling(values: Mapping[str, _Value], model: torch.nn.Module, entries: Optional[List[str]] = None) -> Dict[str, _Value]:
+    """The values in their order, under the module's names. Either may have come from ``torch.compile`` or a data-parallel wrapper.
+
+    ``entries`` are the keys of the module's ``state_dict()``, if the caller has them.
+    """
+    names = entries or list(model.state_dict(keep_vars=True))
     if values.keys() <= set(names) and all(unwrapped(name) == name and "_module." not in name for name in names):
         return dict(values)
     plain = dict(zip(plain_names(names, model), names))

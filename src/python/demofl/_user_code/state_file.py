@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import importlib
 import importlib.util
 import os
@@ -42,13 +43,18 @@ class StateFile:
 
 def dumps(value: Any) -> bytes:
     """cloudpickle, which Dask also uses, can send lambdas and the classes of a notebook."""
-    module = importlib.import_module("cloudpickle") if importlib.util.find_spec("cloudpickle") else pickle
     try:
-        return module.dumps(value)
+        return _pickler().dumps(value)
     except (pickle.PicklingError, TypeError, AttributeError) as error:
         raise TypeError(
             f"a trainer or its state cannot be pickled ({error}); install cloudpickle for lambdas and local classes, "
             "and open files or processes in a function given as trainer=") from error
+
+
+@functools.lru_cache(maxsize=None)
+def _pickler() -> Any:
+    """The search for a missing module takes as long as a small party's step."""
+    return importlib.import_module("cloudpickle") if importlib.util.find_spec("cloudpickle") else pickle
 
 
 def write_privately(path: Path, content: bytes) -> None:
