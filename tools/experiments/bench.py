@@ -47,6 +47,7 @@ def player_of(case: Any, side: str) -> Callable[[Any, Path], Any]:
         return functools.partial(case.federated, CALLS[side])
     if side == "client":
         return functools.partial(flower_client.under_demofl, case)
+    os.environ["RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"] = "0"  # otherwise Ray replaces a loopback address, also on Linux
     app = importlib.import_module("flower_app")
     app.kept_parts(case)
     return functools.partial(app.under_flower if side == "flower" else app.under_demofl, case)

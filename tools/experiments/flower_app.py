@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 from pathlib import Path
 from typing import List
 
@@ -59,6 +60,9 @@ def under_flower(case: Case, parts: List[TensorDataset], folder: Path) -> nn.Mod
 
     server = ServerApp()
     server.main()(serve)
+    # Even without usage statistics, Ray asks the clouds' metadata services where it runs, unless it finds this file.
+    os.environ["HOME"] = str(folder.parent)
+    Path(folder.parent, "ray_bootstrap_config.yaml").write_text("{}")
     on_loopback = {"include_dashboard": False, "_node_ip_address": "127.0.0.1"}
     resources = {"client_resources": {"num_cpus": 1, "num_gpus": 0}, "init_args": on_loopback}
     run_simulation(server, app_of(case), case.clients, backend_config=resources)
