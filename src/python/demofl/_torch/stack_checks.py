@@ -73,7 +73,7 @@ def require_same_step(loop: Loop, stack: StackedModule, fields: Sequence[torch.T
 def settings_of(loop: Loop) -> List[Any]:
     """The attributes and tensors of the module and the loss. Two such lists are equal if nothing has changed them in between."""
     settings: List[Any] = []
-    loss = loop.objective._loss
+    loss: Any = loop.objective._loss
     for holder in [*loop.model.modules(), *(loss.modules() if isinstance(loss, torch.nn.Module) else [loss])]:
         attributes = getattr(holder, "__dict__", {})
         values = [value for name, value in attributes.items() if name not in _BOOKKEEPING]

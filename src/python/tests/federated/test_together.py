@@ -101,7 +101,8 @@ def test_a_function_that_sets_the_shared_loss_for_each_party_keeps_their_setting
 
         return demofl.simulate(len(PARTS), trainer=make, together=together, **JOB)
 
-    alone, together = simulate(False), simulate(True)
+    alone = simulate(False)
+    together = simulate(True)
 
     for name, array in alone.model.items():
         np.testing.assert_allclose(together.model[name], array, atol=1e-5)
