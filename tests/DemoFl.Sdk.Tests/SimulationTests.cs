@@ -77,6 +77,27 @@ public sealed class SimulationTests : FolderTests
     }
 
     [Fact]
+    public async Task Simulate_DropoutThatLeavesMostRoundsShort_RepeatsThemUntilAllHaveCommitted()
+    {
+        var parties = Enumerable.Range(1, 5).Select(value => new Party($"p{value}", (weights, plan) => Step(weights, plan, value)));
+        var options = In("short");
+        options.Dropout = 0.85;
+
+        // One round in 38 has three parties, so 20 in a row are often short.
+        await Federation.SimulateAsync(parties, Job(rounds: 8), options, null, InTime);
+
+        Assert.Equal(8, RoundsIn("short").Count);
+    }
+
+    [Fact]
+    public Task Simulate_DropoutThatLeavesEveryRoundShort_Ends()
+    {
+        var parties = Enumerable.Range(1, 5).Select(value => new Party($"p{value}", (weights, plan) => Step(weights, plan, value)));
+        var simulation = Federation.SimulateAsync(parties, Job(rounds: 1), new() { Dropout = 0.9999 }, null, InTime);
+        return FailureAsync(simulation, "1000 rounds in a row were aborted");
+    }
+
+    [Fact]
     public async Task Simulate_CancelledAndResumed_EndsAsAnUninterruptedOne()
     {
         using var stop = new CancellationTokenSource();

@@ -11,6 +11,9 @@ namespace DemoFl.Learning.Direct;
 /// </summary>
 internal sealed class RoundDriver(CoordinatorRules rules, DirectParties parties, IDirectRun run, SpareVectors spares)
 {
+    /// <summary>Rounds in a row that dropout may leave with too few parties. Chance alone would soon reach the job's own limit.</summary>
+    private const int MaxShortRounds = 1_000;
+
     private readonly DirectCarrier _carrier = new(parties, rules.EffectiveLeaders, spares);
     private Round _lastRound;
     private bool _isFresh;
@@ -60,7 +63,8 @@ internal sealed class RoundDriver(CoordinatorRules rules, DirectParties parties,
         int[] asked = Remaining(order, randomness);
         if (asked.Length < order.KMin)
         {
-            return AfterTooFew(question, order, asked.Length, []);
+            bool isByChance = Dropout > 0 && question.Skipped is null;
+            return isByChance ? AfterDropout(question, order, asked.Length) : AfterTooFew(question, order, asked.Length, []);
         }
 
         var round = await _carrier.CarryAsync(order, asked, run.Content, cancellation);
@@ -187,12 +191,23 @@ internal sealed class RoundDriver(CoordinatorRules rules, DirectParties parties,
         return isLastAttempt && question.Skipped is { } skipped ? Instead(skipped) : next;
     }
 
+    private NextStep AfterDropout(Question question, RoundOrder order, int remaining)
+    {
+        EndDraw();
+        _shortRounds++;
+        string reason = TooFew(order, remaining);
+        run.On(new CoordinatorEvent.Aborted(order.Round, reason));
+        return _shortRounds < MaxShortRounds ? new NextStep.Ask(question) : RunState.EndAfter(_shortRounds, reason);
+    }
+
+    private static string TooFew(RoundOrder order, int answered) =>
+        $"{answered} of {order.Participants.Length} parties answered, and the sum needs {order.KMin}";
+
     private NextStep AfterTooFew(Question question, RoundOrder order, int answered, List<CoordinatorEvent.Refused> refusals)
     {
         EndDraw();
         _shortRounds++;
-        string reason = $"{answered} of {order.Participants.Length} parties answered, and the sum needs {order.KMin}";
-        var next = AfterAbort(question, new CoordinatorEvent.Aborted(order.Round, reason));
+        var next = AfterAbort(question, new CoordinatorEvent.Aborted(order.Round, TooFew(order, answered)));
         if (question.Skipped is { } skipped)
         {
             return Instead(skipped);
