@@ -15,6 +15,16 @@ internal sealed class DirectSum(RoundOrder order, SpareVectors spares)
     /// <summary>Encodes an answer and adds it. One that cannot be encoded leaves the sum as it was.</summary>
     public void Add(int party, PartyAnswer answer)
     {
+        if (answer is PooledAnswer pooled && _vector is not null)
+        {
+            lock (_gate)
+            {
+                pooled.MoveInto(_vector);
+            }
+
+            return;
+        }
+
         var vector = answer.TakeVector(spares, _ring, order.Length);
         var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
         answer.Write(vector, lanes);

@@ -55,7 +55,7 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
-    private ExactAnswer Answer(RoundOrder order, ReadOnlyMemory<byte> log, CancellationToken cancellation)
+    private PartyAnswer Answer(RoundOrder order, ReadOnlyMemory<byte> log, CancellationToken cancellation)
     {
         var progress = ParseLog(log);
         CheckPartiesAndLength(order, progress);
@@ -99,32 +99,31 @@ internal sealed class TreeParty(Func<OwnerTableSource> source, int least = Small
             _rare?.Require(progress.ClassPersons, order.Participants.Length, layer: []);
         }
 
-        long[] answer = new long[order.Length];
+        var exemption = keepsBook ? LogExemption.None : LogExemption.NoLog;
         if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
         {
-            BinningAnswer.Write(progress, table, answer, Workers.All);
+            long[] counts = new long[order.Length];
+            BinningAnswer.Write(progress, table, counts, Workers.All);
+            return new ExactAnswer(counts) { Book = disclosureLog, Exemption = exemption };
         }
-        else
+
+        if (_grower is null)
         {
-            if (_grower is null)
-            {
-                _grower = new TreeGrower(progress, table, Workers.All, new PartyDraws(source(), order.Run));
-                _read = (table with { Values = new FloatRows(1) }, disclosureLog);
-            }
-
-            if (ScoreRanking.Pending(progress) is { } ranking && ranking.Length == order.Length)
-            {
-                answer = ranking.Measure(progress.Task.Objective, _grower.HeldOut(progress, ranking.Rounds));
-            }
-            else
-            {
-                var layout = RequestedLayout(order, progress);
-                _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
-                HeldOutContributors.Mark(order, answer.AsSpan(0, layout.QualityLength));
-            }
+            _grower = new TreeGrower(progress, table, Workers.All, new PartyDraws(source(), order.Run));
+            _read = (table with { Values = new FloatRows(1) }, disclosureLog);
         }
 
-        return new ExactAnswer(answer) { Book = disclosureLog, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
+        if (ScoreRanking.Pending(progress) is { } ranking && ranking.Length == order.Length)
+        {
+            long[] ranks = ranking.Measure(progress.Task.Objective, _grower.HeldOut(progress, ranking.Rounds));
+            return new ExactAnswer(ranks) { Book = disclosureLog, Exemption = exemption };
+        }
+
+        var layout = RequestedLayout(order, progress);
+        var answer = new PooledAnswer(order.Length) { Book = disclosureLog, Exemption = exemption };
+        _grower.Answer(progress, layout, LevelSums.Of(layout, answer.Values), cancellation);
+        HeldOutContributors.Mark(order, answer.Values.AsSpan(0, layout.QualityLength));
+        return answer;
 
         ExactAnswers EntryOf(PartyTable rows) => new(ExactGroup.Of(order), progress.Settings.MinRows, rows.Versions);
     }
