@@ -44,7 +44,7 @@ class SiteFault(NamedTuple):
     """The site's name; empty if the function has already failed on the sample, and no site was asked."""
 
     kind: str
-    """A stable name, such as ``exception``, ``layout`` or ``not-finite``. The guide to site functions explains each."""
+    """A stable name, such as ``exception``, ``layout`` or ``not-finite``. The manual's details of code explain each."""
 
 
 class SiteFunctionError(Error):

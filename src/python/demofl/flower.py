@@ -58,8 +58,7 @@ class FlowerTrainer:
     Keras batch norms that have already been trained. The trainer warns of such arrays, and asks for a dict with names as ``initial``.
 
     Calling a ``ClientApp`` needs a few of Flower's private names. The trainer looks for all that it uses before a job's first round,
-    and warns only if your version lacks one. Support for the ``TaskIdentity`` of Flower 1.38 and later follows Flower's source, and is
-    untested with those releases.
+    and warns only if your version lacks one.
     """
 
     _state_lifetime = Lifetime.RUN  # as in Flower

@@ -12,7 +12,7 @@ internal static class DisclosurePage
 
         | You allow | The server sees | A single person is protected by |
         |---|---|---|
-        | training, as every node does by default | the summed model updates and metrics | nothing but the size of the sum |
+        | training | the summed model updates and metrics | nothing but the size of the sum |
         | queries at level `strict` | exact totals of groups | a minimum group size, and your approval of queries that could expose rows |
         | queries at level `audited` | exact totals, also of small groups | a minimum group size in results, and a log of all queries |
         | a study plan | as much as at `audited` | your review of the whole plan |
