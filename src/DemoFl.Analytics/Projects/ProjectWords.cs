@@ -114,6 +114,8 @@ internal static class ProjectWords
             "The analyst's name is the server's word, so the server's operator could also act within this project.",
             "Whether a question waits for you depends on your rows. It can tell the analyst that one or a few of your persons meet its "
                 + "conditions. Each such question counts towards the limit, and you see it as a request.",
+            "A question fails without a request if your values do not suit it, such as a negative count. A series of such questions can "
+                + "tell the analyst the smallest or largest value of a column at your site. Each counts, and your node warns you.",
             "Your policy still applies. Restoring a backup of the table's folder also restores the counts and your decisions; other "
                 + "nodes notice the older counts, but not an older decision.",
         ];
