@@ -248,7 +248,8 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
 
     private Ask AskOf(JobOffer job)
     {
-        var request = ServiceReview.AddTo(JobRequests.Of(job, ServiceOf(job)), ServiceOf(job));
+        bool acceptsAudited = host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited;
+        var request = ServiceReview.AddTo(JobRequests.Of(job, ServiceOf(job), acceptsAudited), ServiceOf(job));
         var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
         return Ask.OfJob(request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() });
     }

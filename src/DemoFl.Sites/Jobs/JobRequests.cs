@@ -20,7 +20,10 @@ internal static class JobRequests
     public static string IdOf(JobOffer offer, DataService? service = null) =>
         service is null ? offer.Digest.ToString()[..IdLength] : Ask.IdOf($"{offer.Digest}\n{service.Id}");
 
-    public static JobRequest Of(JobOffer offer, DataService? service = null)
+    /// <param name="offer">The job.</param>
+    /// <param name="service">Its data service, or null.</param>
+    /// <param name="acceptsAudited">Whether the owner's policy lets a table's preparation have level audited.</param>
+    public static JobRequest Of(JobOffer offer, DataService? service = null, bool acceptsAudited = true)
     {
         var brief = offer.Brief;
         var texts = EnforcedSettings(offer);
@@ -30,7 +33,7 @@ internal static class JobRequests
         string id = IdOf(offer, service);
         string run = offer.Run.ToString();
         string[] settings = ShownSettings(texts);
-        string[] reveals = [.. DeclarationsOf(offer).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")];
+        string[] reveals = [.. DeclarationsOf(offer, acceptsAudited).Select(d => $"{d.Title}. {d.Consent(offer.Terms.Layout)}")];
         return new JobRequest(
             id,
             run,
@@ -141,7 +144,7 @@ internal static class JobRequests
         };
     }
 
-    private static IEnumerable<Declaration> DeclarationsOf(JobOffer offer)
+    private static IEnumerable<Declaration> DeclarationsOf(JobOffer offer, bool acceptsAudited)
     {
         if (!offer.Declaration.HasVariants)
         {
@@ -151,10 +154,11 @@ internal static class JobRequests
         Declaration[] variants = [TrainingDeclarations.Groups, TrainingDeclarations.Linear];
         var main = Array.Find(variants, d => d.Subject == offer.Brief.Declaration) ?? offer.Declaration;
 
-        // The announcement does not fix the level of the preparation. The first declaration of each round reveals the most.
+        // The announcement does not fix the level of the preparation. The first accepted declaration of each round reveals the most.
         if (offer.Terms.Table is { IsAgreed: true })
         {
-            return [main, .. PreparationDeclarations.All.DistinctBy(d => d.Title)];
+            var accepted = PreparationDeclarations.All.Where(d => acceptsAudited || d.Protection != Protection.Audited);
+            return [main, .. accepted.DistinctBy(d => d.Title)];
         }
 
         return Models.IsStandardized(offer.Terms.Model) ? [main, TrainingDeclarations.Standardisation] : [main];
