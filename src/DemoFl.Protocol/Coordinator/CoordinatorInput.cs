@@ -97,6 +97,9 @@ internal abstract record CoordinatorInput
     /// <summary>Whether a site waits for its scheduler, or a party for its owner. Then the absence of parties is not timed.</summary>
     internal sealed record SiteQueued(bool IsQueued) : CoordinatorInput;
 
+    /// <summary>The sites whose owners decide, or have just done so. Training waits for those that have left it for that.</summary>
+    internal sealed record SitesDeciding(ValueList<string> Names) : CoordinatorInput;
+
     /// <summary>The next step of a run that awaits it. Ignored unless <see cref="CoordinatorMachine.AwaitsQuestion"/> holds.</summary>
     internal sealed record QuestionPosed(NextStep Next) : CoordinatorInput;
 

@@ -168,6 +168,9 @@ internal sealed class CoordinatorMachine
             case CoordinatorInput.SitesAway m:
                 _parties.OnSitesAway(m.Names);
                 break;
+            case CoordinatorInput.SitesDeciding m:
+                _parties.Deciding = m.Names;
+                break;
             case CoordinatorInput.SiteQueued m:
                 _run.HasQueuedSite = m.IsQueued;
                 break;

@@ -80,9 +80,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             return [];
         }
 
-        // A site that waits for its owner or its scheduler is not lost, and the run would finish without its group meanwhile.
+        // A site that waits for its owner or its scheduler is not lost, and the run would finish without it meanwhile.
         return Question.Exactly.IsEmpty
-            ? runParties.MissingFromGroups(isThere, awaitsAll: HasQueuedSite)
+            ? runParties.Missing(isThere, awaitsAll: HasQueuedSite)
             : [.. Question.Exactly.Where(party => !isThere(party))];
     }
 

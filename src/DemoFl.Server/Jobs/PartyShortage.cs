@@ -133,6 +133,7 @@ internal sealed class PartyShortage
             CoordinatorEvent.WaitingForCandidates(var processes, var needed) => $"{processes} processes can lead, and {needed} are needed",
             CoordinatorEvent.WaitingForParties { AtMost: not null } =>
                 $"the next round waits a while for {SiteClauses.Names(awaited)} to return",
+            _ when _job.Rules.OnPartyLost == PartyLossPolicy.Continue => "the next round waits for the owners' decisions",
             _ => "the next round needs a fixed set of parties",
         };
     }

@@ -120,6 +120,7 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     {
         var patience = AwaitsReturn ? ReturnPatience : Patience;
         string[] reported = [];
+        string[] wereDeciding = [];
         bool wasQueued = false;
         bool wasUntimed = false;
         bool expectsSites = NeedsAll || WaitsBriefly || AwaitsReturn;
@@ -127,6 +128,13 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         {
             var change = presence.Change;
             bool isQueued = Holds.Any(hold => hold.Value.Queued);
+            string[] deciding = Deciding();
+            if (!deciding.SequenceEqual(wereDeciding))
+            {
+                wereDeciding = deciding;
+                await post(new CoordinatorInput.SitesDeciding(new ValueList<string>(deciding)));
+            }
+
             if ((isQueued || AwaitsOwner) != wasUntimed)
             {
                 wasUntimed = !wasUntimed;
@@ -207,6 +215,14 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
         return [.. sites.Except(heldUp).Where(name => Obstacles?.Bars(name) != true)];
 
         bool IsAwaited(HoldKind kind) => kind == HoldKind.Loading || (kind == HoldKind.Approval && job.Submission.AsksOwnersAgain);
+    }
+
+    /// <summary>The sites that wait for their owners, or are on their way to the run after a decision.</summary>
+    private string[] Deciding()
+    {
+        var refusing = Holds.Where(hold => hold.Value.Kind is HoldKind.Refused or HoldKind.Paused).Select(hold => hold.Key);
+        var willing = presence.Online.Select(node => node.Name).Except(refusing);
+        return [.. willing.Where(_awaitedApproval.ContainsKey).Order(StringComparer.Ordinal)];
     }
 
     private Participation Describe(IEnumerable<NodeId> parties, HashSet<string> sampledFrom)

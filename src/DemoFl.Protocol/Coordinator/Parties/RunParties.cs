@@ -117,8 +117,22 @@ internal sealed class RunParties(CoordinatorRules rules, Membership members, Exp
     /// <summary>Whether the record has this party.</summary>
     public bool Includes(NodeId party) => _record.Parties.Any(recorded => recorded.Node == party);
 
-    /// <inheritdoc cref="RunGroups.Missing"/>
-    public ImmutableArray<NodeId> MissingFromGroups(Func<NodeId, bool> isThere, bool awaitsAll) => _groups.Missing(isThere, awaitsAll);
+    /// <inheritdoc cref="CoordinatorInput.SitesDeciding"/>
+    public ValueList<string> Deciding { get; set; }
+
+    /// <summary>The absent parties that a run waits for although its sums can lack some: see <see cref="RunGroups.Missing"/>.</summary>
+    public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere, bool awaitsAll)
+    {
+        var missing = _groups.Missing(isThere, awaitsAll);
+        if (Deciding.Count == 0 || !missing.IsEmpty)
+        {
+            return missing;
+        }
+
+        var deciding = _names.Where(party => Deciding.Contains(party.Value)).Select(party => party.Key);
+        var expected = deciding.Where(party => rules.OnPartyLost == PartyLossPolicy.Continue || (_record.HasGroups && Includes(party)));
+        return [.. expected.Where(party => !isThere(party))];
+    }
 
     /// <summary>Gives the newcomers groups of their own, once they are k. One who joined an earlier group would be exposed.</summary>
     public void GroupNewcomers(Func<NodeId, bool> isEligible, List<CoordinatorEffect> effects)
