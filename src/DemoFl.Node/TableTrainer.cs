@@ -104,6 +104,11 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
     {
         var table = Loaded;
         table.Sites?.AdmitTraining(spec, table.TrainsWithAll);
+        if (table.Sites?.LacksSites(spec) == true)
+        {
+            table.Rare?.NoteLostSites();
+        }
+
         table.Rare?.Require(spec.Details?.ClassPersons ?? default, spec.Participants.Length, parameters.Span[..table.LayerLength]);
         return table.Trainer.TrainAsync(parameters, spec, cancellation);
     }

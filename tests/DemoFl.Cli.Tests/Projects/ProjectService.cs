@@ -25,6 +25,9 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
 {
     public static readonly string[] Names = ["east", "north", "south", "west"];
 
+    /// <summary>With these, a job has two groups. They are on the roster only if they have a node.</summary>
+    private static readonly string[] FurtherNames = ["coast", "hills"];
+
     private const string Schema = """
         {"fields": [{"name": "age", "type": "number"}, {"name": "dose", "type": "number"},
                     {"name": "died", "type": "string", "categories": ["no", "yes"]}], "target": "died"}
@@ -67,7 +70,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     /// <param name="hasRelativePaths">Whether the nodes get their tables' paths from the working directory.</param>
     public static async Task<ProjectService> StartAsync(int sites = 3, OwnerPolicy? policy = null, bool hasRelativePaths = false)
     {
-        var service = new ProjectService { Sites = Names[..sites], HasRelativePaths = hasRelativePaths };
+        var service = new ProjectService { Sites = [.. Names.Concat(FurtherNames).Take(sites)], HasRelativePaths = hasRelativePaths };
         await service.StartAsync(policy ?? new OwnerPolicy());
         return service;
     }
@@ -221,7 +224,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         Folder.Write("schema.json", Schema);
         var roster = Roster.Empty.With(new RosterEntry("hub", _key.PublicKey, IsServer: true));
         var random = new Random(7);
-        foreach (string name in Names)
+        foreach (string name in Names.Union(Sites))
         {
             var rows = AgesAt(name).Select(age => $"{age},{random.Next(1, 700)},{(random.Next(2) == 0 ? "no" : "yes")}");
             File.WriteAllLines(Folder[$"{name}.csv"], ["age,dose,died", .. rows]);

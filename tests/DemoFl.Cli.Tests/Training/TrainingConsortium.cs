@@ -5,7 +5,7 @@ using DemoFl.Consent;
 
 namespace DemoFl.Cli.Tests.Training;
 
-/// <summary>Three sites with default settings. Their patients have twelve diagnoses, a lab value, a stay and an outcome.</summary>
+/// <summary>Sites with default settings. Their patients have twelve diagnoses, a lab value, a stay and an outcome.</summary>
 internal sealed class TrainingConsortium(ProjectService service, Random random) : IAsyncDisposable
 {
     public const int Diagnoses = 12;
@@ -28,10 +28,11 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
     /// <param name="seed">Draws the tables.</param>
     /// <param name="deaths">The patients who have died, at each site.</param>
     /// <param name="allowsTrees">Whether the owners' policies name that task.</param>
-    public static async Task<TrainingConsortium> StartAsync(int seed, int deaths = Patients / 2, bool allowsTrees = false)
+    /// <param name="sites">The number of sites.</param>
+    public static async Task<TrainingConsortium> StartAsync(int seed, int deaths = Patients / 2, bool allowsTrees = false, int sites = 3)
     {
         var policy = allowsTrees ? new OwnerPolicy { Subjects = ["trees"] } : null;
-        var consortium = new TrainingConsortium(await ProjectService.StartAsync(policy: policy), new Random(seed));
+        var consortium = new TrainingConsortium(await ProjectService.StartAsync(sites, policy), new Random(seed));
         foreach (string site in consortium.Service.Sites)
         {
             consortium.Write(site, [.. Enumerable.Range(0, Patients).Select(row => consortium.Row(died: row < deaths))]);
@@ -69,7 +70,8 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
             .Concat(numbers.Select(name => $$"""{"name": "{{name}}", "type": "number"}"""));
         string schema = service.Folder.Write($"{target}.json", $$"""{"fields": [{{string.Join(',', fields)}}], "target": "{{target}}"}""");
         string[] work = keys.Contains("task=trees") ? ["rounds=1"] : ["model=linear"];
-        return service.SubmitAsync(["project=none", $"schema={schema}", "parties=3", "sites=east,north,south", .. work, .. keys]);
+        string[] parties = [$"parties={service.Sites.Length}", $"sites={string.Join(',', service.Sites)}"];
+        return service.SubmitAsync(["project=none", $"schema={schema}", .. parties, .. work, .. keys]);
     }
 
     /// <summary>Runs a job while the owners decide. Returns its number; null if it waits for a finding, and is therefore stopped.</summary>

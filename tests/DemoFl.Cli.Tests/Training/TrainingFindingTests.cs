@@ -67,6 +67,55 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
+    public async Task RareClass_ItsOtherPersonsAreLostWithTheirGroup_WaitsFromThenOn()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 2, sites: 6);
+        sites.Write("east", [.. Enumerable.Range(0, 200).Select(row => sites.Row(died: row % 2 == 0))]);
+        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=100000", "evaluate=false");
+        int rounds = 0;
+        _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref rounds, PartiesSummedIn(line) is null ? 0 : 1));
+        await StandingFederation.PollAsync(() => !sites.Decide() || rounds > 3);
+        Assert.Empty(sites.Findings);
+
+        await NodeControlCommands.Pause().RunAsync("--state", sites.Service.Folder["east"]);
+
+        await StandingFederation.PollAsync(() => !sites.Decide());
+        Assert.Contains("'yes' in 'died', and the other sites of a round may have none", sites.Findings[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Request_AtLevelStrict_DescribesThePreparationOfThatLevel()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+
+        await sites.SubmitAsync("died");
+
+        await StandingFederation.PollAsync(() => sites.Service.Pending is not []);
+        string reveals = string.Join('\n', sites.Service.Pending[0].Ask.Job!.Reveals);
+        Assert.Contains("the number of persons in each class", reveals, StringComparison.Ordinal);
+        Assert.DoesNotContain("but allows them", reveals, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Continue_OneOwnerDecidesLast_NoRoundIsSummedWithoutHerSite()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        var service = sites.Service;
+        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=3", "on-party-lost=continue");
+        await StandingFederation.PollAsync(() => service.Pending.Length == 4);
+        Array.ForEach(service.Pending, request => request.Approve());
+        await StandingFederation.PollAsync(() => service.Pending.Length == 4);
+
+        Array.ForEach(service.Pending[..3], request => request.Approve());
+        await service.UntilWaitingAsync(job, "the owners' decisions; west (it waits for its owner's approval");
+        service.Pending.Single().Approve();
+
+        List<string> lines = [];
+        Assert.Equal(V1.JobState.Succeeded, (await service.EndOfAsync(job, lines.Add)).State);
+        Assert.Equal([4], lines.Select(PartiesSummedIn).OfType<int>().Distinct());
+    }
+
+    [Fact]
     public async Task Outlier_InAnInput_WaitsForThatOwner()
     {
         await using var sites = await TrainingConsortium.StartAsync(seed: 1);
@@ -97,5 +146,12 @@ public sealed class TrainingFindingTests
         await StandingFederation.PollAsync(() => !sites.Decide());
         Assert.Contains("from those of job 1", Assert.Single(sites.Findings).Text, StringComparison.Ordinal);
         Assert.Single(TrainedRows.Read(book));
+    }
+
+    /// <summary>Null unless a line of a job's log is that of a committed round.</summary>
+    private static int? PartiesSummedIn(string line)
+    {
+        var entry = JsonNode.Parse(line)!;
+        return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
     }
 }

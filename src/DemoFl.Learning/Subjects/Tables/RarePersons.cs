@@ -32,16 +32,26 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
     public float[] HeldOut { get; init; } = [];
 
     /// <summary>Whether a round may have only some of the sites, so that the totals of all do not clear a class.</summary>
-    public bool IsSampled { get; init; }
+    public bool HasPartialRounds { get; private set; }
 
     /// <summary>The check for a model with a weight for each input.</summary>
     public static RarePersons OfTraining(OwnerTableSource source, TableTask task, TrainTest rows, int minRows, bool isSampled) =>
         new(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, minRows)
         {
             Inputs = rows.Train,
-            IsSampled = isSampled,
+            HasPartialRounds = isSampled,
             HeldOut = TargetCensus.TargetsOf(rows.Test),
         };
+
+    /// <summary>Notes that the run goes on without sites whose persons the totals have counted.</summary>
+    public void NoteLostSites()
+    {
+        if (!HasPartialRounds)
+        {
+            HasPartialRounds = true;
+            _known = null;
+        }
+    }
 
     /// <summary>Returns if the site may answer a round that makes the model.</summary>
     /// <param name="totals">The result of the <see cref="TargetCensus"/>; empty if the job has had none.</param>
@@ -77,7 +87,7 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
         foreach (var (cell, count) in own.Index())
         {
             bool isRareInTotal = pooled?[cell] < minRows;
-            bool isRare = isRareInTotal || ((pooled is null || IsSampled) && count + heldOut[cell] <= MostUncounted);
+            bool isRare = isRareInTotal || ((pooled is null || HasPartialRounds) && count + heldOut[cell] <= MostUncounted);
             if (count == 0 || count >= minRows || !isRare || (task.Objective.IsRegression && cell != TargetCensus.NonZero))
             {
                 continue;
