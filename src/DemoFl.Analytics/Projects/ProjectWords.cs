@@ -173,6 +173,7 @@ internal static class ProjectWords
                     + "who knows one of those can find them. To be asked first, narrow the project to exact-curves=false."
                 : "Survival curves whose steps pool at least min-rows events. The server sees each time in order to pool them, and the "
                     + "median of a large group is one person's time. Two curves together can count a few persons in one step's interval.";
+            yield return "Figures of a subgroup or a column that only you and one other site have. That site can then compute yours.";
         }
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Low)

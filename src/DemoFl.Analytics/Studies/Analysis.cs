@@ -54,6 +54,9 @@ internal abstract class Analysis
     /// <summary>The variables without which a row is left out.</summary>
     public virtual IEnumerable<RowExpression> Required => Variables;
 
+    /// <summary>The variables whose figures cover only the rows that have them, and so perhaps fewer sites than the cohort.</summary>
+    public virtual RowExpression[] Described => [];
+
     /// <summary>The variables that must have at least two values.</summary>
     public virtual IEnumerable<RowExpression> Compared => [];
 

@@ -156,7 +156,7 @@ internal static class StudyCodes
     public static readonly DiagnosticCode ColumnSuppressed = new(
         "column-suppressed",
         Analyst,
-        "Table 1 suppresses a column, because too few rows of some group have a value or differ from the rest.",
+        "Table 1 suppresses a column, because too few rows of some group have a value or differ from the rest, or only one site has it.",
         "Use fewer groups or a wider filter, or leave the column out."
     );
 

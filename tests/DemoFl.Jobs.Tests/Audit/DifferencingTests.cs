@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
@@ -142,6 +143,33 @@ public sealed class DifferencingTests : InMemoryFolderTests
         Assert.Contains("has none of your rows", request.Summary!.Worst.Text, StringComparison.Ordinal);
     }
 
+    /// <summary>The missing values of each group are that site's own patients.</summary>
+    [Fact]
+    public async Task TableOne_InAProjectAColumnThatOneSiteLacks_AsksItsOwnerOnce()
+    {
+        var project = ProjectOn(WithoutAgesAtOne(3));
+
+        await project.AskAsync("table-one | columns=age,y | by=sex");
+        await project.AskAsync("table-one | columns=age,job");
+
+        Assert.Equal(1, Assert.Single(project.Approved).Site);
+    }
+
+    [Fact]
+    public async Task TableOne_AColumnThatOnlyOneSiteHas_IsSuppressedAndNeverSummed()
+    {
+        var sites = WithoutAgesAtOne(3);
+        sites.Rows[2] = sites.Rows[2].ConvertAll(WithoutAge);
+        double total = sites.Rows[0].Sum(row => double.Parse(row.Split(',')[0], null));
+
+        var result = await sites.AskAsync($"table-one | columns=age,y{Audited}");
+
+        var stored = StudyState.In(sites.Seen[^1].State.Content).Sums.SelectMany(sum => sum);
+        Assert.DoesNotContain(stored, value => Math.Abs(value - total) < 1e-6);
+        Assert.Contains(result.Diagnostics, found => found.Text.StartsWith("'age' is suppressed: all its", StringComparison.Ordinal));
+        Assert.Single(result.Column("numbers", "mean"), double.IsFinite);
+    }
+
     /// <summary>Outside a project, this is the auditor's admitted gap.</summary>
     [Fact]
     public async Task Ask_InAProjectAPatientIsAloneInACategoryAtTheirSite_ReadsNobody()
@@ -182,13 +210,15 @@ public sealed class DifferencingTests : InMemoryFolderTests
 
     private static double TotalOf(TaskResult table) => table.Column("numbers", "n")[0] * table.Column("numbers", "mean")[0];
 
+    private static string WithoutAge(string row) => row[row.IndexOf(',', StringComparison.Ordinal)..];
+
     private ProjectSites ProjectOn(Hospitals sites) =>
         new(Folder, sites, Risk.Low, $"schema={Folder["schema.json"]}") { Approves = _ => true };
 
     private Hospitals WithoutAgesAtOne(int count)
     {
         var sites = new Hospitals(Folder, count);
-        sites.Rows[1] = sites.Rows[1].ConvertAll(row => row[row.IndexOf(',', StringComparison.Ordinal)..]);
+        sites.Rows[1] = sites.Rows[1].ConvertAll(WithoutAge);
         return sites;
     }
 

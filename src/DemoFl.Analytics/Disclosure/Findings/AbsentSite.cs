@@ -8,28 +8,30 @@ namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Finds a question that names a site but has none of its rows, because the site lacks a column or a filter selects by site. An answer on
-/// the other columns, whether earlier or later, then differs from this one by the site's own totals.
+/// the other columns, whether earlier or later, then differs from this one by the site's own totals. A Table 1 or an imputation keeps the
+/// rows that lack a column, and has that difference within itself.
 /// </summary>
 internal static class AbsentSite
 {
     public static RequestFinding Describe(string columns) =>
         new(
             Risk.Medium,
-            $"A question has none of your rows, because of {columns}. Beside an answer that has them, it shows your site's own totals.",
+            $"A question has none of your rows or values, because of {columns}. With other figures, it shows your site's own totals.",
             "Approve if those totals may be known. Otherwise deny, and ask for a question without that column."
         );
 
     /// <summary>For the request of a plan or a cohort.</summary>
     public static DisclosureFinding[] FindingsOf(string name, Study study, StudyRows rows)
     {
-        string[] causes = CausesOf(rows, study.Cohort.Fields, filtered: study.Cohort.Filter?.Fields ?? []);
+        var filtered = rows.Count == 0 ? study.Cohort.Filter?.Fields : null;
+        string[] causes = CausesOf(rows.Table, study.Cohort.Fields, filtered ?? []);
         if (causes is [])
         {
             return [];
         }
 
-        string key = $"Your site has no rows because of {string.Join(", ", causes)}.";
-        return [new DisclosureFinding(FindingKind.AbsentSite, [$"'{name}'"], causes) { Key = key, Covers = [key] }];
+        string[] covers = Array.ConvertAll(causes, cause => $"Your site's rows are absent because of {cause}.");
+        return [new DisclosureFinding(FindingKind.AbsentSite, [$"'{name}'"], causes) { Key = string.Join(' ', covers), Covers = covers }];
     }
 
     /// <summary>
@@ -40,7 +42,8 @@ internal static class AbsentSite
     public static void Require(OwnerTableSource source, RoundOrder order, Study study, RowSelection selection)
     {
         bool hasFurtherSite = order.Participants.Length > study.MinSites;
-        if (!source.AsksOwner || !hasFurtherSite || CausesOf(selection.Rows, selection.Query.Fields, filtered: []) is not [_, ..] causes)
+        bool mayAsk = source.AsksOwner && hasFurtherSite && selection.Rows.Count == 0;
+        if (!mayAsk || CausesOf(selection.Rows.Table, selection.Query.Fields, filtered: []) is not [_, ..] causes)
         {
             return;
         }
@@ -57,14 +60,8 @@ internal static class AbsentSite
         source.Consent.RequireQuestion(ask, "it lacks a column, so the answer could expose this site's own totals; leave that column out");
     }
 
-    private static string[] CausesOf(StudyRows rows, IEnumerable<int> fields, IEnumerable<int> filtered)
+    private static string[] CausesOf(OwnerTable table, IEnumerable<int> fields, IEnumerable<int> filtered)
     {
-        var table = rows.Table;
-        if (rows.Count > 0)
-        {
-            return [];
-        }
-
         var constant = filtered.Where(field => !table[field].Distinct().Skip(1).Any());
         int[] causes = [.. fields.Where(IsEmpty).Union(constant)];
         return fields.Except(causes).Any() ? [.. causes.Select(table.NameOf).Order(StringComparer.Ordinal)] : [];

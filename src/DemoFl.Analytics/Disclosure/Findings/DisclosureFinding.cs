@@ -36,7 +36,7 @@ internal enum FindingKind
     CombinedColumns,
     SiteTotals,
 
-    /// <summary>A question has none of the site's rows, because of a column that it lacks or in which all its rows are alike.</summary>
+    /// <summary>A question reads a column that the site lacks, or filters out all its rows by one in which they are alike.</summary>
     AbsentSite,
 
     /// <summary>The sites differ from those of an earlier job by a few.</summary>

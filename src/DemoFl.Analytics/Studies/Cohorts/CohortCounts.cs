@@ -16,6 +16,9 @@ internal sealed record CohortCounts(PersonFindings PersonFindings)
     /// <summary>The sites that have any of them.</summary>
     public long Sites { get; init; }
 
+    /// <summary>The indices of those of <see cref="Analysis.Described"/> that have values at only one site.</summary>
+    public int[] AtOneSite { get; init; } = [];
+
     /// <summary>The rows that pass the filter, and lack a required value. The count has noise at level strict.</summary>
     public RowCount Missing { get; init; }
 

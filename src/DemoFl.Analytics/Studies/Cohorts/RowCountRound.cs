@@ -2,9 +2,14 @@ using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>The round that counts a cohort, in three words: its rows, the rows with missing values, and the sites with rows.</summary>
+/// <summary>
+/// The round that counts a cohort, in three words: its rows, the rows with missing values, and the sites with rows. A further word for each
+/// of <see cref="Analysis.Described"/> counts the sites with values, and the coordinator stores the indices of those with only one.
+/// </summary>
 internal static class RowCountRound
 {
+    private const int CohortWords = 3;
+
     /// <summary>The rows without follow-up share the third word, above these bits.</summary>
     private const int SiteBits = 20;
 
@@ -12,7 +17,13 @@ internal static class RowCountRound
 
     public static async Task<CohortCounts> AskAsync(Study study)
     {
-        double[] sums = await study.Sums.AskAsync(new StudyRound.Counts(3, IsExact: true, Count) { Redact = Stored });
+        var described = study.State.Parties.Length > 1 ? study.Analysis.Described : [];
+        var round = new StudyRound.Counts(CohortWords + described.Length, IsExact: true, Count)
+        {
+            Redact = Stored,
+            FewestStored = CohortWords,
+        };
+        double[] sums = await study.Sums.AskAsync(round);
         long shared = (long)sums[2];
         return study.Counts with
         {
@@ -20,19 +31,23 @@ internal static class RowCountRound
             Missing = new RowCount(Math.Max(0, (long)sums[1]), !study.IsStrict),
             Sites = shared & SiteMask,
             WithoutFollowUp = shared >> SiteBits,
+            AtOneSite = Array.ConvertAll(sums[CohortWords..], index => (int)index),
         };
 
         IEnumerable<long> Count(StudyRows rows)
         {
             long missing = study.IsStrict ? rows.NoisyMissing : rows.Missing;
             long withoutFollowUp = EmptyFollowUp.CountAt(study, rows);
-            return [rows.Count, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits)];
+            var haveValues = described.Select(column => Array.TrueForAll(rows[column], double.IsNaN) ? 0L : 1);
+            return [rows.Count, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits), .. haveValues];
         }
 
         long[] Stored(long[] counts)
         {
             bool keepsFollowUp = study.SmallCells.IsSurelySome(counts[2] >> SiteBits);
-            return [counts[0], counts[1], keepsFollowUp ? counts[2] : counts[2] & SiteMask];
+            long shared = keepsFollowUp ? counts[2] : counts[2] & SiteMask;
+            var atOneSite = Enumerable.Range(0, described.Length).Where(column => counts[CohortWords + column] == 1);
+            return [counts[0], counts[1], shared, .. atOneSite];
         }
     }
 }

@@ -41,6 +41,8 @@ internal sealed class TableOne : Analysis
 
     public override IEnumerable<RowExpression> Required => _by;
 
+    public override RowExpression[] Described => Question.IsStrict ? [] : _columns;
+
     public override string? AdviceOnRepeats => _by is [] ? null : base.AdviceOnRepeats;
 
     public override IEnumerable<RowExpression> Compared => _by;
@@ -111,18 +113,15 @@ internal sealed class TableOne : Analysis
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         var ofSites = new SiteCharacteristics(study, by);
         Array.ForEach(by, group => ofSites.Add(group, cells[0]));
-        foreach (var (asked, column) in _columns.Zip(shown))
+        foreach (var (index, (asked, column)) in _columns.Zip(shown).Index())
         {
             if (column is null || RareCategories.AreAllMerged(column))
             {
                 table.AddSuppressed(asked);
-                study.Diagnostics.Add(
-                    StudyCodes.ColumnSuppressed.Of(
-                        asked.Name,
-                        $"'{asked.Name}' is suppressed: in some group, too few rows have a value or differ from the rest "
-                            + $"({study.SmallCells.Minimum})."
-                    )
-                );
+                string cause = study.Counts.AtOneSite.Contains(index)
+                    ? "all its values are at one site, whose own numbers the table would show"
+                    : $"in some group, too few rows have a value or differ from the rest ({study.SmallCells.Minimum})";
+                study.Diagnostics.Add(StudyCodes.ColumnSuppressed.Of(asked.Name, $"'{asked.Name}' is suppressed: {cause}."));
             }
             else if (column.HasLevels)
             {
@@ -151,10 +150,12 @@ internal sealed class TableOne : Analysis
     /// <summary>Each column as it is shown, with its rare categories merged; null if it is suppressed.</summary>
     private async Task<RowExpression?[]> ScreenColumnsAsync(Study study, RowExpression[] by, Tabulation groups)
     {
-        var merged = new Queue<RowExpression?>(await RareCategories.MergeWithinAsync(study, [.. _columns.Where(c => c.HasLevels)], by));
-        var varying = new Queue<bool>(await AreShownAsync(study, groups, [.. _columns.Where(c => !c.HasLevels)]));
+        var pooled = _columns.Index().ExceptBy(study.Counts.AtOneSite, column => column.Index).ToArray();
+        var byLevels = pooled.ToLookup(column => column.Item.HasLevels, column => column.Item);
+        var merged = new Queue<RowExpression?>(await RareCategories.MergeWithinAsync(study, [.. byLevels[true]], by));
+        var varying = new Queue<bool>(await AreShownAsync(study, groups, [.. byLevels[false]]));
         var shown = new RowExpression?[_columns.Length];
-        foreach (var (i, column) in _columns.Index())
+        foreach (var (i, column) in pooled)
         {
             if (column.HasLevels)
             {

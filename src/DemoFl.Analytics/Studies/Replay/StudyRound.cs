@@ -58,9 +58,16 @@ internal abstract record StudyRound(int Values, bool IsExact)
         /// <summary>The length of the result of <see cref="Redact"/>, if that is not <see cref="StudyRound.Values"/>.</summary>
         public int? StoredValues { get; init; }
 
+        /// <summary>Its least length, if that depends on the counts.</summary>
+        public int? FewestStored { get; init; }
+
         public override int Words => Values;
 
-        public override bool Fits(double[] stored) => StoredValues is { } length ? stored.Length == length : base.Fits(stored);
+        public override bool Fits(double[] stored)
+        {
+            int most = StoredValues ?? Values;
+            return stored.Length >= (FewestStored ?? most) && stored.Length <= most;
+        }
 
         public override long[] Answer(StudyRows rows) => [.. Count(rows)];
 
