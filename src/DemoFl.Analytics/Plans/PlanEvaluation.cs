@@ -149,6 +149,12 @@ internal sealed class PlanEvaluation
                 return null;
             }
 
+            if (replay.Study.Analysis.Imputation?.Columns.Any(column => Array.TrueForAll(rows[column], double.IsNaN)) == true)
+            {
+                // The other sites are meant to have that column.
+                return null;
+            }
+
             while (replay.Next is { } round && replay.State.Sums.Length < RehearsedRounds)
             {
                 replay.Study.SiteVariables.SupplyTo(rows);

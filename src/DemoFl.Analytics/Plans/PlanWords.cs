@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 
 namespace DemoFl.Analytics.Plans;
 
@@ -73,8 +74,27 @@ internal static class PlanWords
     /// <summary>One finding for each question that compares within sites. A node cannot see whether the other sites can too.</summary>
     public static IEnumerable<DisclosureFinding> OwnEstimates(PlanOffer offer) =>
         from planned in offer.Own
-        where ComparesWithinSites(Analysis.Of(offer.Plan.QuestionOf(planned)))
-        select new DisclosureFinding(FindingKind.OwnEstimate, [$"'{planned.Name}'"], []) { Key = DisclosureKeys.OwnEstimate(planned.Name) };
+        let analysis = Analysis.Of(offer.Plan.QuestionOf(planned))
+        where ComparesWithinSites(analysis)
+        select new DisclosureFinding(FindingKind.OwnEstimate, [$"'{planned.Name}'"], [])
+        {
+            Key = DisclosureKeys.OwnEstimate(planned.Name),
+            Covers = ImputationOf(analysis, planned.Sites),
+        };
+
+    /// <summary>The key of a question's imputations, so that one approval covers the later questions that use them.</summary>
+    private static string[] ImputationOf(Analysis analysis, string[] sites)
+    {
+        if (analysis.Imputation is not { } imputation)
+        {
+            return [];
+        }
+
+        var cohort = new Cohort(analysis);
+        var required = cohort.Required.Select(variable => variable.Key).Order(StringComparer.Ordinal);
+        string?[] terms = [imputation.Key, cohort.Filter?.Key, .. required, .. sites];
+        return [$"The imputations {Ask.IdOf(string.Join('\n', terms))} can show your site's own figures."];
+    }
 
     private static bool ComparesWithinSites(Analysis analysis)
     {

@@ -1,6 +1,10 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Diagnostics;
+using DemoFl.Jobs.Tests.Audit;
+using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Paper;
 
@@ -75,24 +79,62 @@ public sealed class ImputationTests : InMemoryFolderTests
     public async Task Ask_AColumnThatOneSiteLacks_ImputesItThere()
     {
         var sites = PaperTable.SitesIn(Folder);
-        Blank(1);
+        BlankMarker(sites, 1);
         var result = await sites.AskAsync($"{Cox} | {Keys}");
         Assert.Equal([2, 3], result.Column("imputed", "sites with values"));
         Assert.Equal(PaperTable.Sizes.Sum(), (long)result.Details["rows"]!);
-        Assert.Contains("2 for the imputation of", result.ToText(), StringComparison.Ordinal);
+        Assert.Empty(result.Diagnostics.WarningTexts());
+    }
 
-        Blank(2);
+    [Fact]
+    public async Task Ask_AColumnThatOnlyOneSiteHas_IsRefusedBeforeItsMoments()
+    {
+        var sites = PaperTable.SitesIn(Folder);
+        BlankMarker(sites, 1);
+        BlankMarker(sites, 2);
+
         Assert.Contains("fewer than two sites have values", await sites.RefusalAsync($"{Cox} | {Keys}"), StringComparison.Ordinal);
 
-        void Blank(int site) => sites.Rows[site] = sites.Rows[site].ConvertAll(WithoutMarker);
+        var stored = StudyState.In(sites.Seen[^1].State.Content).Sums.SelectMany(sum => sum);
+        Assert.All(stored, value => Assert.True(double.IsInteger(value), $"{value} is no count"));
+    }
 
-        static string WithoutMarker(string line) => string.Join(',', line.Split(',').Select((cell, column) => column == 6 ? "" : cell));
+    [Fact]
+    public async Task Ask_InAProjectAColumnThatOneSiteLacks_AsksEachOwnerOnceForThoseImputations()
+    {
+        var sites = PaperTable.SitesIn(Folder);
+        BlankMarker(sites, 1);
+        var project = new ProjectSites(Folder, sites, Risk.Low, $"schema={Folder["schema.json"]}") { Approves = _ => true };
+
+        await project.AskAsync("regression | formula=died ~ arm + log(marker) | imputations=2");
+        await project.AskAsync("regression | formula=died ~ log(marker) | impute=arm | imputations=2");
+
+        Assert.Equal([1, 0, 2], project.Approved.Select(approved => approved.Site));
+        Assert.DoesNotContain("probably fail", project.Approved[0].Request.Summary!.Also, StringComparison.Ordinal);
+
+        await project.AskAsync("regression | formula=died ~ arm + log(marker) | imputations=2 | where=age > 55");
+        Assert.Equal(6, project.Approved.Count);
+    }
+
+    [Theory]
+    [InlineData("coalesce(marker, 0)")]
+    [InlineData("addNA(stage)")]
+    [InlineData("filled | derive=filled = ifelse(is.na(marker), 0, marker)")]
+    public async Task Ask_ATermThatSaysWhatABlankMeans_KeepsThatMeaning(string term)
+    {
+        var sites = PaperTable.SitesIn(Folder);
+
+        var plain = await sites.AskAsync($"regression | formula=died ~ arm + {term} | level=audited");
+        var imputed = await sites.AskAsync($"regression | formula=died ~ arm + {term} | {Keys}");
+
+        Assert.Equal(plain.Column("coefficients", "coefficient"), imputed.Column("coefficients", "coefficient"), AreClose);
     }
 
     [Theory]
     [InlineData($"cox | formula=Surv(days, died) ~ cut(marker, c(0, 20, Inf)) | {Keys}", "undefined in some rows after imputation")]
     [InlineData($"cox | formula=Surv(days, died) ~ marker | impute=log(visits) | {Keys}", "add a constant")]
     [InlineData($"{Cox} | where=age > 77 | {Keys}", "too few for a model")]
+    [InlineData($"{Cox} + is.na(marker) | {Keys}", "name it in complete")]
     [InlineData($"{Cox} | impute=age | level=audited", "impute needs imputations")]
     [InlineData($"{Cox} | imputations=1 | level=audited", "from 2 to 100")]
     [InlineData($"{Cox} | imputations=5", "a project, a plan, or level audited")]
@@ -103,6 +145,13 @@ public sealed class ImputationTests : InMemoryFolderTests
 
         Assert.True(error is FormatException or NoAnswerException, $"{error}");
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
+
+    private static void BlankMarker(Hospitals sites, int site)
+    {
+        sites.Rows[site] = sites.Rows[site].ConvertAll(WithoutMarker);
+
+        static string WithoutMarker(string line) => string.Join(',', line.Split(',').Select((cell, column) => column == 6 ? "" : cell));
     }
 
     private static bool AreClose(double one, double other) => Math.Abs(one - other) < 1e-10;

@@ -67,6 +67,27 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         Assert.Empty(failures);
     }
 
+    /// <summary>The change from z depends on x only given z, so an imputation model without z would find no effect.</summary>
+    [Fact]
+    public void Impute_ACovariateThatTheOutcomeReads_PredictsTheOthers()
+    {
+        var random = new Random(1);
+        var question = new StudyQuestion("glm", Schema, IsStrict: false, MinRows: 10) { Formula = "I(y - z) ~ x + z", Imputations = 5 };
+        double[][][] sites = [.. Enumerable.Range(0, 3).Select(_ => Enumerable.Range(0, 300).Select(RowAt).ToArray())];
+
+        var result = StudyEngine.Run(question, sites).Result!;
+
+        Assert.InRange(result.Column("coefficients", "coefficient")[1], 2.7, 3.3);
+
+        double[] RowAt(int row)
+        {
+            double z = Normal.Sample(random, 0, 12);
+            double x = Normal.Sample(random, z / 6, 1);
+            double y = Normal.Sample(random, (3 * x) + (0.2 * z), 1);
+            return [row % 2 == 0 ? double.NaN : x, 0, 0, z, y, 1, 0];
+        }
+    }
+
     [RPackagesFact("survival", "mice")]
     public async Task Impute_ARealTable_AgreesWithMice()
     {

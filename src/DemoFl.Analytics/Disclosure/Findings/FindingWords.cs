@@ -178,8 +178,8 @@ internal static class FindingWords
             ),
             FindingKind.OwnEstimate => new(
                 Risk.Medium,
-                "A question compares patients within each site. If sites lack events or a group, the answers can show your site's own "
-                    + "figures. Your node cannot rule that out.",
+                "A question compares patients within each site, or imputes. If sites lack events, a group or a column, the answers can "
+                    + "show your site's own figures. Your node cannot rule that out.",
                 "Approve if your site's own estimate may be known. Otherwise deny."
             ),
             _ => new(

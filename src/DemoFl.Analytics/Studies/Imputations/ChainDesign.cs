@@ -22,14 +22,12 @@ internal sealed record ChainTarget(int Input, int[] Categories, ChainFeature[] P
     public int Width => Equations * (1 + Predictors.Length);
 }
 
-/// <summary>The models of a chain, which follow from two rounds about the observed values.</summary>
+/// <summary>The models of a chain, which follow from three rounds about the observed values.</summary>
 /// <param name="Imputation">The inputs.</param>
 /// <param name="Summaries">One for each input.</param>
 /// <param name="Targets">The incomplete columns, in the order in which they are imputed.</param>
 internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summaries, ChainTarget[] Targets)
 {
-    private const int SumsOfInput = 4;
-
     /// <summary>Equal for chains that have the same models, of the same observed values as far as their sums tell.</summary>
     public string Key
     {
@@ -44,10 +42,9 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
     public static async Task<ChainDesign> OfAsync(Study study, Imputation imputation)
     {
         var inputs = imputation.Inputs;
-        double[] sums = await study.Sums.SumAsync(SumsOfInput * inputs.Length, rows =>
-            [.. inputs.SelectMany(input => SumsOf(rows, input))]
-        );
-        InputSummary[] summaries = [.. sums.Chunk(SumsOfInput).Select(SummaryOf)];
+        var counted = await CountAsync(study, inputs);
+        double[] sums = await study.Sums.SumAsync(2 * inputs.Length, MomentsAt);
+        InputSummary[] summaries = [.. counted.Zip(sums.Chunk(2), WithMoments)];
         int[] incomplete = [.. Enumerable.Range(0, inputs.Length).Where(input => summaries[input].Rows < study.Counts.Rows)];
         ChainFeature[] categories = [.. inputs.SelectMany((input, index) => CategoriesOf(index, input.Levels))];
         var round = new StudyRound.Counts(incomplete.Length * categories.Length, IsExact: true, CountCategories)
@@ -59,6 +56,8 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
         var design = new ChainDesign(imputation, summaries, [.. targets]);
         Array.ForEach(design.Targets, target => design.RequireValues(study, target));
         return design;
+
+        double[] MomentsAt(StudyRows rows) => [.. inputs.SelectMany(input => MomentsOf(rows, input))];
 
         ChainFeature[] Frequent(int target)
         {
@@ -95,39 +94,83 @@ internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summari
     private static IEnumerable<ChainFeature> CategoriesOf(int input, int levels) =>
         Enumerable.Range(0, levels).Select(level => new ChainFeature(input, level));
 
-    private static double[] SumsOf(StudyRows rows, ImputationInput input)
+    /// <summary>
+    /// Counts each input's rows and sites. All sites receive the moments that follow, so those need enough of both, or the owners' consent.
+    /// </summary>
+    private static async Task<InputSummary[]> CountAsync(Study study, ImputationInput[] inputs)
     {
-        // The sum of the indices of categories could count a rare one.
-        double[] known = Array.FindAll(input.ValuesAt(rows), value => !double.IsNaN(value));
-        double[] numbers = input.Levels > 0 ? [] : known;
-        return [known.Length, Math.Sign(known.Length), ColumnMath.Sum(numbers), ColumnMath.Dot(numbers, numbers)];
+        var round = new StudyRound.Counts(2 * inputs.Length, IsExact: true, rows => inputs.SelectMany(input => CountsOf(rows, input)));
+        double[] counts = await study.Sums.AskAsync(round);
+        InputSummary[] summaries = [.. counts.Chunk(2).Select(WithoutMoments)];
+        int fewestSites = int.MaxValue;
+        foreach (var (input, summary) in inputs.Zip(summaries).Where(pair => pair.Second.Rows < study.Counts.Rows))
+        {
+            RequireImputable(study, input, summary);
+            fewestSites = Math.Min(fewestSites, summary.Sites);
+        }
+
+        await study.InformingSites.RequireConsentAsync(fewestSites);
+        return summaries;
     }
 
-    private static InputSummary SummaryOf(double[] sums)
+    private static void RequireImputable(Study study, ImputationInput input, InputSummary summary)
     {
-        double rows = Math.Max(1, sums[0]);
-        double mean = sums[2] / rows;
-        double variance = (sums[3] / rows) - (mean * mean);
-        return new InputSummary((long)sums[0], (int)sums[1], mean, variance > 0 ? Math.Sqrt(variance) : 1);
+        if (input.Column is null)
+        {
+            throw new StudyRefusal(
+                $"'{input.Name}' cannot be imputed, because the outcome, the strata, the weights or a rule for its blanks would change; "
+                    + "name it in complete"
+            );
+        }
+
+        if (summary.Sites < Math.Min(2, study.State.Parties.Length))
+        {
+            throw RefusalOf(input, "fewer than two sites have values of it");
+        }
+
+        if (summary.Rows < study.MinRows)
+        {
+            throw RefusalOf(input, $"its values are too few for a model ({study.SmallCells.Minimum})");
+        }
+    }
+
+    private static StudyRefusal RefusalOf(ImputationInput input, string problem) =>
+        new($"'{input.Name}' cannot be imputed, because {problem}; leave it out, or use fewer columns");
+
+    private static long[] CountsOf(StudyRows rows, ImputationInput input)
+    {
+        int known = input.ValuesAt(rows).Count(value => !double.IsNaN(value));
+        return [known, Math.Sign(known)];
+    }
+
+    private static double[] MomentsOf(StudyRows rows, ImputationInput input)
+    {
+        // The sum of the indices of categories could count a rare one.
+        double[] numbers = input.Levels > 0 ? [] : Array.FindAll(input.ValuesAt(rows), value => !double.IsNaN(value));
+        return [ColumnMath.Sum(numbers), ColumnMath.Dot(numbers, numbers)];
+    }
+
+    private static InputSummary WithoutMoments(double[] counts) => new((long)counts[0], (int)counts[1], Mean: 0, Deviation: 1);
+
+    private static InputSummary WithMoments(InputSummary counted, double[] sums)
+    {
+        double mean = sums[0] / counted.Rows;
+        double variance = (sums[1] / counted.Rows) - (mean * mean);
+        return counted with { Mean = mean, Deviation = variance > 0 ? Math.Sqrt(variance) : 1 };
     }
 
     private void RequireValues(Study study, ChainTarget target)
     {
         var input = Imputation.Inputs[target.Input];
-        var summary = Summaries[target.Input];
-        int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * (1 + target.Predictors.Length));
-        string? problem = summary switch
+        long rows = Summaries[target.Input].Rows;
+        if (rows < DesignMatrix.RowsPerCoefficient * (1 + target.Predictors.Length))
         {
-            _ when summary.Sites < Math.Min(2, study.State.Parties.Length) => "fewer than two sites have values of it",
-            _ when summary.Rows < needed =>
-                $"its {summary.Rows:N0} values are too few for a model of {target.Predictors.Length} predictors",
-            _ when input.Levels > 0 && target.Categories.Length < 2 =>
-                $"it lacks two categories with enough rows ({study.SmallCells.Minimum})",
-            _ => null,
-        };
-        if (problem is not null)
+            throw RefusalOf(input, $"its {rows:N0} values are too few for a model of {target.Predictors.Length} predictors");
+        }
+
+        if (input.Levels > 0 && target.Categories.Length < 2)
         {
-            throw new StudyRefusal($"'{input.Name}' cannot be imputed, because {problem}; leave it out, or use fewer columns");
+            throw RefusalOf(input, $"it lacks two categories with enough rows ({study.SmallCells.Minimum})");
         }
     }
 }

@@ -10,23 +10,43 @@ internal sealed class Imputation
 {
     public const int MaxCount = 100;
 
+    /// <summary>The functions that give a blank a value of its own.</summary>
+    private static readonly HashSet<string> BlankReaders =
+    [
+        "missing",
+        "is.na",
+        "isna",
+        "complete.cases",
+        "coalesce",
+        "replace_na",
+        "addNA",
+        "fct_explicit_na",
+        "fct_na_value_to_level",
+    ];
+
     private Imputation(ModelAnalysis model, int count)
     {
         var question = model.Question;
         Count = count;
         Imputed = [.. model.Formula.Variables, .. model.Propensity?.Model.Formula.Variables ?? []];
-        RowExpression[] complete = [.. model.Variables.Except(model.Formula.Variables), .. model.Propensity?.Model.Events ?? []];
-        var listed = question.Impute is { } list ? model.ListOf(list) : [];
-        var fields = Imputed
-            .Concat(listed)
-            .SelectMany(variable => variable.Fields)
-            .Except(complete.SelectMany(variable => variable.Fields));
         string?[] texts = [question.Impute, question.Formula, question.Derive, question.Propensity];
         Syntax[] uses = [.. texts.OfType<string>().SelectMany(ExpressionParser.ItemsOrNone).SelectMany(item => item.Descendants)];
-        Columns = [.. fields.Order().Select(field => model.Scope.Bind(model.Schema.Fields[field].Name))];
-        var others = OutcomeOf(model).Concat(DesignOf(model)).DistinctBy(input => input.Key);
-        var ofColumns = Columns.Select(column => ImputationInput.OfColumn(model.Scope, column, uses));
-        Inputs = [.. ofColumns, .. others.OrderBy(input => input.Key, StringComparer.Ordinal)];
+        RowExpression[] covariates = [.. Imputed, .. question.Impute is { } list ? model.ListOf(list) : []];
+        var filled = ReadingBlanks(covariates, uses, model.Scope);
+
+        // An imputed value must change no outcome, stratum or weight, and no blank to which the question has given a meaning.
+        var treatments = model.Propensity?.Model.Events ?? [];
+        var complete = model.Variables.Except(model.Formula.Variables).Concat(treatments).Concat(filled);
+        var fixedFields = complete.SelectMany(variable => variable.Fields).ToHashSet();
+        var fields = covariates.Except(filled).SelectMany(variable => variable.Fields).Distinct().Order();
+        var byFixing = fields.ToLookup(fixedFields.Contains, field => model.Scope.Bind(model.Schema.Fields[field].Name));
+        Columns = [.. byFixing[false]];
+
+        var ofFixed = byFixing[true].Select(column => InputOf(column).OnlyPredicting()).Concat(filled.Select(ImputationInput.Of));
+        var others = OutcomeOf(model).Concat(DesignOf(model)).Concat(ofFixed).DistinctBy(input => input.Key);
+        Inputs = [.. Columns.Select(InputOf), .. others.OrderBy(input => input.Key, StringComparer.Ordinal)];
+
+        ImputationInput InputOf(RowExpression column) => ImputationInput.OfColumn(model.Scope, column, uses);
     }
 
     /// <summary>The number of imputations.</summary>
@@ -38,7 +58,7 @@ internal sealed class Imputation
     /// <summary>The schema's columns that are imputed where they lack values.</summary>
     public RowExpression[] Columns { get; }
 
-    /// <summary>One for each of <see cref="Columns"/>, and then the outcome and the design.</summary>
+    /// <summary>One for each of <see cref="Columns"/>, and then the outcome, the design and the covariates that stay.</summary>
     public ImputationInput[] Inputs { get; }
 
     /// <summary>Equal for questions that impute alike.</summary>
@@ -75,6 +95,14 @@ internal sealed class Imputation
         var further = Columns.Where(column => !Array.Exists(Imputed, variable => variable.Fields.Overlaps(column.Fields)));
         var ofModels = Columns.Select(column => new Products([], all) { Complete = [column] });
         return ofModels.Append(new Products([.. further.Chunk(1)], all));
+    }
+
+    /// <summary>The variables that give blanks a meaning, as <c>coalesce(packs, 0)</c> does. A key spells out derived columns.</summary>
+    private static RowExpression[] ReadingBlanks(RowExpression[] variables, Syntax[] uses, ExpressionScope scope)
+    {
+        var calls = uses.Where(use => use.Kind == SyntaxKind.Call && BlankReaders.Contains(use.Value));
+        string[] keys = [.. calls.Select(call => scope.Bind(call).Key)];
+        return Array.FindAll(variables, variable => keys.Any(key => variable.Key.Contains(key, StringComparison.Ordinal)));
     }
 
     private static IEnumerable<ImputationInput> OutcomeOf(ModelAnalysis model)

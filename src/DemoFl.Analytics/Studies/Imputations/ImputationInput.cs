@@ -12,7 +12,7 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="ValuesAt">A site's numbers or indices of categories.</param>
 internal sealed record ImputationInput(string Name, string Key, int Levels, Func<StudyRows, double[]> ValuesAt)
 {
-    /// <summary>The schema's column; null for an input that no row lacks.</summary>
+    /// <summary>The schema's column; null for an input that no row may lack.</summary>
     public RowExpression? Column { get; private init; }
 
     /// <summary>Turns an imputed number or category into the column's value.</summary>
@@ -93,6 +93,9 @@ internal sealed record ImputationInput(string Name, string Key, int Levels, Func
             };
         }
     }
+
+    /// <summary>The same values, for a column that is not imputed.</summary>
+    public ImputationInput OnlyPredicting() => this with { Column = null };
 
     private static ImputationInput AsCategories(ExpressionScope scope, Syntax name, RowExpression column)
     {

@@ -19,11 +19,6 @@ internal static class ImputedAnalysis
     {
         await study.LoggedWeights.DeclareAsync();
         var design = await ChainDesign.OfAsync(study, imputation);
-        foreach (int input in design.Targets.Select(target => target.Input))
-        {
-            await study.InformingSites.AddAsync($"the imputation of {imputation.Columns[input].Name}", design.Summaries[input].Sites);
-        }
-
         var rowsOf = await new ChainRounds(study, design).RunAsync();
         study.Sums.BeginFit();
         Study[] branches = [.. Enumerable.Range(0, imputation.Count).Select(index => study.Branch(isFirst: index == 0))];

@@ -91,16 +91,13 @@ internal sealed class InformingSites(StudyState state, int minSites, PooledSums 
     public async Task CountEventsAsync(string measure, SurvivalOutcome outcome)
     {
         var round = new StudyRound.Counts(1, IsExact: true, rows => [HasEvent(rows) ? 1 : 0]);
-        await AddAsync(measure, (long)(await sums.AskAsync(round))[0]);
+        Counts[measure] = (long)(await sums.AskAsync(round))[0];
+        if (Shortfall() is { } finding)
+        {
+            await WarnAsync(finding);
+        }
 
         bool HasEvent(StudyRows rows) => Array.Exists(rows[outcome.Event], value => value != 0);
-    }
-
-    /// <summary>Notes the sites of a measure that have been counted already.</summary>
-    public Task AddAsync(string measure, long sites)
-    {
-        Counts[measure] = sites;
-        return Shortfall() is { } finding ? WarnAsync(finding) : Task.CompletedTask;
     }
 
     /// <summary>A copy with the counts so far, for one imputation.</summary>
