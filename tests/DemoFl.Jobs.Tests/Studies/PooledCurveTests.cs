@@ -108,6 +108,20 @@ public sealed class PooledCurveTests : InMemoryFolderTests
         Assert.Contains(result.Diagnostics, found => found.Code == "survival-curve-empty");
     }
 
+    /// <summary>Thirteen patients move, the last of them when too few deaths remain for a step.</summary>
+    [Fact]
+    public async Task Ask_ASparseCauseWithOneLateStep_DoesNotEndTheFrequentOne()
+    {
+        var tables = Enumerable.Range(1, 610).GroupBy(day => day % 3, LineOf).Select(lines => lines.Prepend(TableOf(0)[0]).ToArray());
+
+        var result = await new Hospitals(Folder, Schema, [.. tables]).AskAsync($"{Curves}1 | competing=moved{Pooled}");
+
+        var ofDeath = result.Tables.Single(table => table.Name == "incidence").Rows.Where(row => $"{row[1]}" == "died");
+        Assert.InRange(ofDeath.Max(row => (double)row[2]!), 500, 600);
+
+        static string LineOf(int day) => $"a,II,60,{day},{day % 2 == 0},{day > 100 && day % 40 == 31}";
+    }
+
     [Fact]
     public async Task Ask_OrdinaryCurvesInAProject_KeepEnoughEventsBetweenAllTheirEdges()
     {

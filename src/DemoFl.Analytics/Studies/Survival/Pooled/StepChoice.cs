@@ -83,8 +83,8 @@ internal sealed class StepChoice
             }
             else
             {
-                // The curve that must end first holds the others back no longer.
-                going.Remove(going.MinBy(curve => later.LastOrDefault(edge => Allows(curve, from, edge), Start)));
+                // A sparse curve may allow only one late edge, which must not cost the others all of theirs.
+                going.Remove(going.MinBy(curve => later.Count(edge => Allows(curve, from, edge))));
             }
         }
 
