@@ -12,6 +12,8 @@ internal static class FieldDraft
     /// <summary>Up to this many distinct values, such as "10 mg" and "&gt;65", are groups rather than measurements.</summary>
     private const int MaxGroups = 10;
 
+    private const string OfEmptyColumn = "It is empty here: say its type if other owners have it, or remove it.";
+
     /// <param name="column">The column's value counts.</param>
     /// <param name="isTarget">Whether this is the target, which keeps both categories if it is binary.</param>
     public static SchemaField Of(ColumnTally column, bool isTarget)
@@ -19,6 +21,9 @@ internal static class FieldDraft
         var field = NotationDraft.AddTo(Typed(column, isTarget), column);
         return isTarget ? field : FeatureDraft.AddTo(field, column);
     }
+
+    /// <summary>Whether a field is still the draft of a column without values.</summary>
+    public static bool IsOfEmptyColumn(SchemaField field) => field is { Type: FieldType.Text, Question: OfEmptyColumn };
 
     /// <summary>Joins questions; null if there is none.</summary>
     public static string? Asked(IEnumerable<string?> questions) =>
@@ -35,10 +40,7 @@ internal static class FieldDraft
 
         if (column.Present == 0)
         {
-            return new SchemaField(column.Name, FieldType.Text)
-            {
-                Question = "It is empty here: say its type if other owners have it, or remove it.",
-            };
+            return new SchemaField(column.Name, FieldType.Text) { Question = OfEmptyColumn };
         }
 
         if (!isTarget && IdentifierFinder.IsRepeated(column))

@@ -36,6 +36,7 @@ internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string
             }
         }
 
+        DraftEmptyColumns(fields, path, mapping?.Complete(options) ?? options, changes);
         foreach (var (index, field) in schema.ForModels().Fields.Index())
         {
             if (field.FixedScale is { } given && FeatureDraft.Widened(fields[index], given, survey.NumbersOf(index)) is { } wider)
@@ -68,6 +69,23 @@ internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string
             .GroupBy(finding => finding.Field ?? "", finding => finding.Text)
             .Select(texts => TableCodes.TableDoesNotFit.Of(texts.Key, $"This table does not fit yet: {string.Join(" ", texts)}"));
         return new SchemaExtension(extended, changes.ToImmutable()) { Diagnostics = [.. survey.Notes, .. needs, .. remaining] };
+    }
+
+    /// <summary>Drafts the columns that had no values in the earlier files, and have some in this one.</summary>
+    private static void DraftEmptyColumns(IList<SchemaField> fields, string path, TableOptions? options, ICollection<string> changes)
+    {
+        var empty = fields.Index().Where(field => FieldDraft.IsOfEmptyColumn(field.Item)).ToDictionary(field => field.Item.Name);
+        if (empty.Count == 0)
+        {
+            return;
+        }
+
+        var filled = ColumnTally.Read(path, options).Where(column => column.Present > 0 && empty.ContainsKey(column.Name));
+        foreach (var drafted in TableDescription.Of(filled))
+        {
+            fields[empty[drafted.Name].Index] = drafted;
+            changes.Add($"'{drafted.Name}' has its first values");
+        }
     }
 
     /// <summary>Accepts text and placeholders among numbers or dates. A column with much other text needs a mapping instead.</summary>

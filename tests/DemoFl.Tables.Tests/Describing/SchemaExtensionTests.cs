@@ -135,6 +135,20 @@ public sealed class SchemaExtensionTests : FolderTests
         static int[] ValuesOf(int[] table) => [.. Enumerable.Range(0, 90).Select(i => table[0] + (i * table[1])), .. table[2..]];
     }
 
+    [Fact]
+    public void Of_AColumnThatWasEmptyInTheFirstFile_DraftsItFromThisOne()
+    {
+        string lacking = Folder.Write("lacking.csv", Rows.Of("lab,y", 90, i => $",{i % 2}"));
+        string having = Folder.Write("having.csv", Rows.Of("lab,y", 90, i => $"{i % 30}.5,{i % 2}"));
+        var draft = TableSchema.Read(Folder.Write("schema.json", TableDescription.Of(lacking, "y").ToFileJson()));
+
+        var field = SchemaExtension.Of(having, draft).Schema.Fields[0];
+
+        Assert.Equal(FieldType.Number, field.Type);
+        Assert.Null(field.Question);
+        Assert.Empty(SchemaExtension.Of(lacking, draft).Changes);
+    }
+
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>
         SchemaExtension.Of(Folder.Write("table.csv", Rows.Of(heading, count, row)), Agreed);
 }
