@@ -121,13 +121,29 @@ summary.demofl_result <- function(object, question = NULL, names = getOption("de
   dimnames(coefficients) <- list(table$term, columns)
   notes <- c(object$notes, filled_text(object[["filled"]]))
   fields <- list(title = object$json[["title"]], coefficients = coefficients, notes = notes, diagnostics = object$diagnostics)
+  fields$conf.int <- ratio_matrix(table)
   structure(fields, class = "summary.demofl_result")
+}
+
+# Hazard, odds, risk or rate ratios with their intervals, as in the summary of coxph(); NULL for a linear model.
+ratio_matrix <- function(table) {
+  ratio <- grep(" ratio$", colnames(table), value = TRUE)
+  if (length(ratio) == 0) {
+    return(NULL)
+  }
+  ratios <- exp(as.matrix(table[c("coefficient", "low", "high")]))
+  dimnames(ratios) <- list(table$term, c(ratio[1], "lower .95", "upper .95"))
+  ratios
 }
 
 print.summary.demofl_result <- function(x, ...) {
   in_utf8({
     writeLines(c(x$title, ""))
     stats::printCoefmat(x$coefficients, ...)
+    if (!is.null(x$conf.int)) {
+      writeLines("")
+      print(x$conf.int, digits = 4)
+    }
     print_remarks(x)
   })
   invisible(x)

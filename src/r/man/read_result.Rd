@@ -32,7 +32,7 @@ read_result(folder)
 }
 \details{
 Intervals are Wald intervals, as from \code{confint.default}, and use the t distribution for a linear model without a random intercept.
-\code{coef(summary(x))} is the matrix of estimates and tests.
+\code{coef(summary(x))} is the matrix of estimates and tests, and \code{summary(x)$conf.int} has a model's ratios with their intervals.
 }
 \value{
 A result is a list with these elements:

@@ -47,6 +47,13 @@ test_that("the functions of survival work on a Cox model, or say what to call in
   expect_error(survival::concordance(fits$cox), "validate", class = "demofl_error")
 })
 
+test_that("a summary has the ratios and their intervals, as that of coxph does", {
+  reference <- summary(survival::coxph(Surv(days, died) ~ arm + age + strata(site), pooled))
+  expect_equal(unname(summary(fits$cox)$conf.int), unname(reference$conf.int[, -2]), tolerance = 1e-6)
+  expect_output(print(summary(fits$cox)), "hazard ratio +lower .95")
+  expect_null(summary(fits$imputed)$conf.int)
+})
+
 test_that("an effect by period has R's name of its category", {
   expect_match(names(coef(fits$periods, names = "R")), "^arm[a-z]+:period")
 })
