@@ -26,6 +26,7 @@ public sealed class OwnerFormTests(Chromium chromium)
         await PressAsync(owner, "Save the rules");
 
         await SaysAsync(list.Locator(".wrong"), "Somebody has changed these rules");
+        await RepeatClickAsync(owner, "Save the rules");
         Assert.Equal(["teaching"], member.Tables.Single().Rules.Purposes);
 
         // The second dataset's card shows that the page has drawn the rules again.
@@ -34,6 +35,23 @@ public sealed class OwnerFormTests(Chromium chromium)
         await CountsAsync(list.Locator(".warning:visible", new() { HasText = "purposes: teaching" }), 1);
         await PressAsync(owner, "Save the rules");
         await market.Until(member, m => m.Tables.First().Rules.LeastPay == MarketSettings.Unit / 2);
+    }
+
+    [BrowserFact]
+    public async Task Purposes_WithSemicolons_AreSeveralKeywords()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 1);
+        var member = market.Owners.Single();
+        await using var pages = await PagesOf(member);
+        await using var owner = await SignedUpAsync(chromium, pages, "Ben");
+        var list = await OpenAsync(owner, "Datasets", "#table-list");
+        await list.GetByText("Your rules").ClickAsync();
+
+        await list.GetByLabel("Purposes").FillAsync("research; public health, teaching");
+        await PressAsync(owner, "Save the rules");
+
+        await market.Until(member, m => m.Tables.Single().Rules.Purposes.Count > 0);
+        Assert.Equal(["research", "public health", "teaching"], member.Tables.Single().Rules.Purposes);
     }
 
     [BrowserFact]
@@ -74,20 +92,45 @@ public sealed class OwnerFormTests(Chromium chromium)
     }
 
     [BrowserFact]
-    public async Task Order_ThatTooFewOwnersAllow_SaysSoToTheBuyerAndTheOwner()
+    public async Task Request_AnsweredByADoubleClick_KeepsThatAnswer()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        await using var pages = await PagesOf(market.Owners.First());
+        await using var owner = await SignedUpAsync(chromium, pages, "Ben");
+        await market.OrderAsync(steps: 1, owners: 3);
+        var list = await OpenAsync(owner, "Requests", "#request-list");
+        await PressAsync(owner, "Decline");
+        await SaysAsync(list, "You declined.");
+
+        await RepeatClickAsync(owner, "Take part");
+
+        Assert.Empty(market.Owners.First().Folder.Agreed);
+    }
+
+    [BrowserFact]
+    public async Task Request_WhosePurposeHasAKeywordWithinAWord_IsDeclined()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 3, new OwnerRules { Purposes = ["search"] });
-        await using var buyerPages = await PagesOf(market.Buyer);
-        await using var ownerPages = await PagesOf(market.Owners.First());
-        await using var buyer = await SignedUpAsync(chromium, buyerPages, "Ana");
-        await using var owner = await SignedUpAsync(chromium, ownerPages, "Ben");
+        await using var pages = await PagesOf(market.Owners.First());
+        await using var owner = await SignedUpAsync(chromium, pages, "Ben");
+
+        await market.OrderAsync(steps: 1, owners: 3, request => request with { Purpose = "research" });
+
+        await SaysAsync(await OpenAsync(owner, "Requests", "#request-list"), "Your rules exclude this purpose.");
+    }
+
+    [BrowserFact]
+    public async Task Order_ForWhichTooFewOwnersAreLeft_SaysSoToTheBuyer()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        await using var pages = await PagesOf(market.Buyer);
+        await using var buyer = await SignedUpAsync(chromium, pages, "Ana");
         await market.OrderAsync(steps: 1, owners: 3);
         var leaving = market.Owners.Last();
 
         await leaving.WithdrawAsync(leaving.Tables.Single().Id, default);
         await buyer.Page.ReloadAsync();
 
-        await SaysAsync(await OpenAsync(owner, "Requests", "#request-list"), "Your rules exclude this purpose.");
         await SaysAsync(await OpenAsync(buyer, "Models", "#model-list"), "at most 2 can take part. It cannot start");
     }
 
@@ -149,6 +192,15 @@ public sealed class OwnerFormTests(Chromium chromium)
 
         var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => copy.CallAsync("GET", "people"));
         Assert.Equal(HttpStatusCode.Unauthorized, refusal.StatusCode);
+    }
+
+    /// <summary>Gives a button the second click of a double click, and waits for any call that this starts.</summary>
+    private static async Task RepeatClickAsync(WatchedPage watched, string button)
+    {
+        var clicked = watched.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true });
+        await CountsAsync(watched.Page.Locator("main .cards button:disabled"), 0);
+        await clicked.EvaluateAsync("button => button.dispatchEvent(new MouseEvent('click', { detail: 2 }))");
+        await CountsAsync(watched.Page.Locator("main .cards button:disabled"), 0);
     }
 
     internal static async Task<ILocator> OpenAsync(WatchedPage watched, string link, string part)

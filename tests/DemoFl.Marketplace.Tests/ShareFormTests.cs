@@ -100,6 +100,90 @@ public sealed class ShareFormTests(Chromium chromium)
             }
         );
 
+    [BrowserFact]
+    public Task Preview_OfAMappingThatIsRefused_IsEmpty() =>
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                var form = await UploadAsync(market, owner);
+                var weight = await MapAsync(form);
+                await SaysAsync(form.Locator("#share-problems"), "fill in its “Codes”");
+
+                await EnterAsync(weight.GetByLabel("Multiply by"), "0,001");
+
+                await SaysAsync(form.Locator(".wrong"), "The factor of weight is “0,001”");
+                await CountsAsync(form.Locator("#share-problems li, #share-preview table"), 0);
+            }
+        );
+
+    [BrowserFact]
+    public Task Upload_ThatIsUnderWay_AllowsNoSecondOne() =>
+        TryAsync(
+            async (market, _, owner) =>
+            {
+                var held = new TaskCompletionSource<IRoute>();
+                await owner.Page.RouteAsync("**/offers", route => held.SetResult(route));
+
+                var uploaded = UploadAsync(market, owner);
+                var slowCall = await held.Task.WaitAsync(Timeouts.Hang);
+
+                await CountsAsync(owner.Page.Locator("#file:disabled, #decimal:disabled"), 2);
+                await slowCall.ContinueAsync();
+                await uploaded;
+            }
+        );
+
+    [BrowserFact]
+    public Task Reload_WithADraft_AsksFirstAndLeavesNoUpload() =>
+        TryAsync(
+            async (market, member, owner) =>
+            {
+                await UploadAsync(market, owner);
+                var asked = new TaskCompletionSource<IDialog>();
+                owner.Page.Dialog += (_, dialog) => asked.SetResult(dialog);
+
+                var reloaded = owner.Page.ReloadAsync();
+                var question = await asked.Task.WaitAsync(Timeouts.Hang);
+                await question.AcceptAsync();
+                await reloaded;
+
+                await market.Until(member, _ => DraftsOf(member) is []);
+            }
+        );
+
+    [BrowserFact]
+    public Task SignOut_WithADraft_LeavesNoUpload() =>
+        TryAsync(
+            async (market, member, owner) =>
+            {
+                owner.Expected = "status of 401";
+                await UploadAsync(market, owner);
+
+                await OpenAsync(owner, "Profile", "#profile");
+                await PressAsync(owner, "Sign out");
+
+                await SaysAsync(owner.Heading, "Sign in");
+                Assert.Empty(DraftsOf(member));
+            }
+        );
+
+    [BrowserFact]
+    public Task SignOut_ThatFails_SaysSo() =>
+        TryAsync(
+            async (_, _, owner) =>
+            {
+                owner.Expected = "ERR_FAILED";
+                await owner.Page.RouteAsync("**/api/session", route => route.AbortAsync());
+
+                var profile = await OpenAsync(owner, "Profile", "#profile");
+                await PressAsync(owner, "Sign out");
+
+                await SaysAsync(profile, "You are still signed in.");
+            }
+        );
+
+    private static string[] DraftsOf(Member member) => Directory.GetFiles(member.Folder.FileFor("drafts"));
+
     private static IEnumerable<string> ListingsOf(Member member) =>
         member.Links.Client.TablesAsync(default).Result.Select(listing => listing.Name);
 

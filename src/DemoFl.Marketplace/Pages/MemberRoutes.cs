@@ -17,6 +17,8 @@ internal sealed class MemberRoutes(Member member)
         var api = web.MapGroup("/api").RequireAuthorization().WithTags("Market");
         api.MapGet("/state", StateAsync).WithSummary("Long-polls the member's state for changes since a version.");
         var uploads = new Uploads(member.Folder);
+        var cleaning = uploads.KeepClean(TimeProvider.System);
+        web.Lifetime.ApplicationStopped.Register(cleaning.Dispose);
         new DatasetRoutes(member, uploads).Map(api);
         new ModelRoutes(member, uploads).Map(api);
 

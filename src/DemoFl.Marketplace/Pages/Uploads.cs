@@ -21,8 +21,6 @@ internal sealed class Uploads
         {
             Coordinator.Storage.PrivateFolder.Restrict(_folder);
         }
-
-        DeleteAbandoned();
     }
 
     /// <summary>Runs a reader. Its errors show the user's name for the file instead of the internal path.</summary>
@@ -50,7 +48,6 @@ internal sealed class Uploads
             throw new InvalidDataException($"{kind} is not a supported file type. Save it as CSV, Excel (.xlsx) or Parquet.");
         }
 
-        DeleteAbandoned();
         using var upload = Create(kind);
         await using (var rows = new FileStream(upload.Path, FileMode.CreateNew))
         {
@@ -71,13 +68,28 @@ internal sealed class Uploads
         return File.Exists(path) ? path : throw new InvalidDataException("The file is not here any more. Choose it again.");
     }
 
+    /// <summary>Deletes abandoned drafts at once and then hourly, until the result is disposed.</summary>
+    public IDisposable KeepClean(TimeProvider clock)
+    {
+        DeleteAbandoned();
+        var hour = TimeSpan.FromHours(1);
+        return clock.CreateTimer(_ => DeleteAbandoned(), null, hour, hour);
+    }
+
     /// <summary>A page deletes its draft when it closes, but a browser can crash. An open page keeps its draft over a restart.</summary>
     private void DeleteAbandoned()
     {
         var dayAgo = DateTime.UtcNow.AddDays(-1);
-        foreach (var draft in _folder.GetFiles().Where(draft => draft.LastWriteTimeUtc < dayAgo))
+        try
         {
-            draft.Delete();
+            foreach (var draft in _folder.GetFiles().Where(draft => draft.LastWriteTimeUtc < dayAgo))
+            {
+                draft.Delete();
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next hour tries again. An exception on a timer's thread would end the app, and with it the member's sales.
         }
     }
 

@@ -60,9 +60,20 @@ function drawColumns(columns) {
   draft.shownColumns = columns
 }
 
+function clear(...parts) {
+  for (const part of parts) $(`share-${part}`).replaceChildren()
+}
+
 async function preview(own) {
   $('share-published').replaceChildren()
-  const seen = await call('POST', `api/tables/drafts/${own.draft}/preview`, await choices(own))
+  let seen
+  try {
+    seen = await call('POST', `api/tables/drafts/${own.draft}/preview`, await choices(own))
+  } catch (refusal) {
+    // The last preview is of earlier choices.
+    clear('preview', 'problems', 'notes')
+    throw refusal
+  }
   if (own !== draft || own.isOutdated) return
   drawColumns(seen.columns)
   own.readMapping ??= drawMapping($('share-mapping'), seen)
@@ -120,23 +131,37 @@ async function open(file) {
   $('table-name').focus()
 }
 
+/** A second upload meanwhile would replace the form, and leave the first file behind. */
+async function upload() {
+  const [file] = $('file').files
+  if (!file) return
+  const controls = [...$('file-form').elements]
+  for (const control of controls) control.disabled = true
+  try {
+    await tell($('file-form'), () => open(file))
+  } finally {
+    for (const control of controls) control.disabled = false
+  }
+}
+
 function close() {
   draft = null
   $('file-form').reset()
   $('share-form').reset()
-  for (const part of ['columns', 'mapping', 'preview', 'problems', 'notes']) $(`share-${part}`).replaceChildren()
+  clear('columns', 'mapping', 'preview', 'problems', 'notes')
   set($('share-form'), { hidden: true })
   set($('file-form'), { hidden: false })
 }
 
 /** Deletes the uploaded file. The request outlasts a page that is closing, and the app deletes a forgotten file after a day. */
-function discard() {
-  if (draft) fetch(`api/tables/drafts/${draft.draft}`, { method: 'DELETE', keepalive: true }).catch(() => {})
+export async function discard() {
+  const name = draft?.draft
   close()
+  if (name) await fetch(`api/tables/drafts/${name}`, { method: 'DELETE', keepalive: true }).catch(() => {})
 }
 
 export function listen() {
-  $('file-form').addEventListener('change', () => $('file').files[0] && tell($('file-form'), () => open($('file').files[0])))
+  $('file-form').addEventListener('change', upload)
   $('share-schema').addEventListener('change', () => { $('schema-file').value = '' })
   for (const id of ['share-schema', 'schema-file', 'mapping-file']) {
     $(id).addEventListener('change', () => {
@@ -152,6 +177,7 @@ export function listen() {
     refresh()
   })
   $('share-cancel').addEventListener('click', discard)
+  addEventListener('beforeunload', event => draft && event.preventDefault())
   addEventListener('pagehide', discard)
   onSubmit($('share-form'), async () => {
     await call('POST', 'api/tables', { ...await choices(draft), draft: draft.draft, rules: draft.rules.read() })

@@ -20,8 +20,11 @@ function makeRequest(request) {
     html('p', { class: 'what' }), html('dl', { class: 'terms' }), html('ul', { class: 'notes warning' }), html('p', { class: 'about' }),
     html('p', { class: 'buttons' }, html('button', { type: 'button', class: 'main', text: 'Take part' }), html('button', { type: 'button', text: 'Decline' })), html('p', { class: 'wrong', role: 'alert' }))
   const [yes, no] = card.querySelectorAll('button')
-  yes.addEventListener('click', () => tell(card, () => call('POST', `api/requests/${request.id}/yes`)))
-  no.addEventListener('click', () => tell(card, () => call('POST', `api/requests/${request.id}/no`)))
+
+  // The opposite answer's button takes the place of the one that was clicked, so a double click must count once.
+  const answer = word => event => event.detail < 2 && tell(card, () => call('POST', `api/requests/${request.id}/${word}`))
+  yes.addEventListener('click', answer('yes'))
+  no.addEventListener('click', answer('no'))
   return card
 }
 

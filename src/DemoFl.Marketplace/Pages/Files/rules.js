@@ -7,7 +7,7 @@ import { currency, units } from './words.js'
 
 const field = (label, input) => html('label', {}, label, input)
 
-const wordsIn = input => input.value.split(',').map(word => word.trim()).filter(Boolean)
+const wordsIn = input => input.value.split(/[,;]/).map(word => word.trim()).filter(Boolean)
 
 /** Form fields for a dataset's policy, with a function that reads them. */
 export function rulesFields(rules) {
@@ -64,7 +64,9 @@ export function rulesForm(table, card) {
   }
 
   fields.addEventListener('input', () => { isEdited = true })
-  save.addEventListener('click', () => tell(card, async () => {
+
+  // The second half of a double click would replace the rules that the first was refused for.
+  save.addEventListener('click', event => event.detail < 2 && tell(card, async () => {
     const rules = { ...form.read(), version: replaced }
 
     // A refusal tells the user of the stored rules, so the next attempt may replace those.

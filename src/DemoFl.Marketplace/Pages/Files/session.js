@@ -2,6 +2,7 @@
 
 import { html, set } from '../console/draw.js'
 import { call, onSubmit, Refusal, tell } from './api.js'
+import { discard } from './datasets.js'
 
 const $ = id => document.getElementById(id)
 
@@ -53,8 +54,14 @@ export function listen(begin) {
     }
   })
   $('sign-out').addEventListener('click', async () => {
-    await call('DELETE', 'api/session')
-    location.reload()
+    try {
+      // Deleting an upload needs the session.
+      await discard()
+      await call('DELETE', 'api/session')
+      location.reload()
+    } catch (refusal) {
+      set($('profile-said'), { text: `You are still signed in. ${refusal.message}` })
+    }
   })
   onSubmit($('people-form'), async form => {
     await call('POST', 'api/people', { name: $('colleague').value, password: $('colleague-password').value, code: null })
