@@ -25,7 +25,10 @@ public sealed class CodePageTests(Chromium chromium)
 
         // The node checks the interpreter's packages before it asks its owner.
         string python = sites.WritePython();
-        var node = sites.Start($"node --server {address} --data code:start.safetensors --code-python {python} --require-approval --page 0");
+
+        // Without --stay, the node would end at the denial, perhaps before its page has shown it.
+        string options = $"--data code:start.safetensors --code-python {python} --require-approval --page 0 --stay";
+        var node = sites.Start($"node --server {address} {options}");
         var page = new Uri($"{(await TrialSites.EventAsync(node, "page"))["address"]}");
         var key = JsonNode.Parse(await sites.RunAsync("node steward maria"))!["key"];
 
@@ -47,8 +50,6 @@ public sealed class CodePageTests(Chromium chromium)
             await steward.Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(folder, "code.png"), FullPage = true });
         }
 
-        // Without the code, the node has nothing left to do, and ends with its page.
-        steward.Expected = "ERR_CONNECTION_REFUSED";
         await DenyOnlyTheCodeAsync(steward.Page);
         var request = JsonNode.Parse(await sites.RunAsync("approve"))!["requests"]!.AsArray().Single()!;
         var states = request["sections"]!.AsArray().Select(section => $"{section!["kind"]} {section["state"]}");

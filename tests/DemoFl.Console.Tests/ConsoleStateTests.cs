@@ -28,32 +28,70 @@ public sealed class ConsoleStateTests(Chromium chromium)
     }
 
     [BrowserFact]
-    public async Task JobPage_ByRoleAndKind_OffersOnlyWhatCanBeDone()
+    public async Task SignIn_ThatIsNotNeeded_CanBeClosed()
     {
         await using var service = await StoredService.StartAsync();
-        var store = service.Listener.Current.Jobs!.Store;
-        await store.ChangeAsync(2, job => new JobEntry(job) { IsDriven = true, IsQuery = true });
-        await store.AddAsync(new JobEntry { Author = "alice", Waiting = "north is offline" }, source: null, DateTimeOffset.UtcNow);
+        await using var watched = await chromium.OpenAsync(service.Listener.Pages!);
+
+        await watched.Page.Locator("#manage").ClickAsync();
+        await watched.Page.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
+
+        await CountsAsync(watched.Page.Locator("#sign-in:visible"), 0);
+    }
+
+    [BrowserFact]
+    public async Task Job_OfFunctions_OffersNoRetry()
+    {
+        await using var service = await StoredService.StartAsync();
+        await service.Listener.Current.Jobs!.Store.ChangeAsync(2, job => new JobEntry(job) { IsDriven = true, IsQuery = true });
+        await using var watched = await chromium.OpenAsync(service.Listener.Pages!);
+
+        await SignInAsync(watched.Page, "analyst");
+
+        await CountsAsync(watched.Page.GetByLabel("Delete job 2"), 1);
+        await CountsAsync(watched.Page.GetByLabel("Retry job 2"), 0);
+    }
+
+    [BrowserFact]
+    public async Task JobPage_ForAViewer_HasNoButtons()
+    {
+        await using var service = await StoredService.StartAsync();
+        await using var watched = await chromium.OpenAsync(service.Listener.Pages!);
+
+        await SignInAsync(watched.Page, "viewer");
+        await watched.Page.EvaluateAsync("location.hash = 'job=3'");
+
+        await SaysAsync(watched.Page.Locator("#job-page"), "Only analysts and administrators can download");
+        await CountsAsync(watched.Page.Locator("#job-page button"), 0);
+    }
+
+    [BrowserFact]
+    public async Task JobPage_WhileItsTrainingWaits_OffersTheLastModel()
+    {
+        await using var service = await StoredService.StartAsync();
+        var waiting = new JobEntry { Author = "alice", Waiting = "north is offline" };
+        await service.Listener.Current.Jobs!.Store.AddAsync(waiting, source: null, DateTimeOffset.UtcNow);
         Directory.CreateDirectory(service.Folder["jobs", "0004", "checkpoints"]);
         service.Folder.Write("jobs/0004/checkpoints/round-000003.safetensors", "weights");
         await using var watched = await chromium.OpenAsync(service.Listener.Pages!);
         var page = watched.Page;
 
-        await page.Locator("#manage").ClickAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
-        await CountsAsync(page.Locator("#sign-in:visible"), 0);
-
         await SignInAsync(page, "analyst");
-        await CountsAsync(page.GetByLabel("Delete job 2"), 1);
-        await CountsAsync(page.GetByLabel("Retry job 2"), 0);
         await page.EvaluateAsync("location.hash = 'job=4'");
         var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("checkpoints/round-000003").ClickAsync());
-        Assert.Equal("weights", await File.ReadAllTextAsync(await download.PathAsync()));
 
-        await page.Locator("#sign-out").ClickAsync();
-        await SignInAsync(page, "viewer");
-        await SaysAsync(page.Locator("#job-page"), "Only analysts and administrators can download");
-        await CountsAsync(page.Locator("#job-page button"), 0);
+        Assert.Equal("weights", await File.ReadAllTextAsync(await download.PathAsync()));
+    }
+
+    [BrowserFact]
+    public async Task Settings_WithAMap_AreShownAsInAJobFile()
+    {
+        const string Stored = """{"seed":9007199254740993,"towns":["Z\u00FCrich","a, b",""]}""";
+        await using var service = await StoredService.StartAsync();
+        await service.Listener.Current.Jobs!.Store.ChangeAsync(1, job => new JobEntry(job) { Settings = { ["config"] = Stored } });
+        await using var watched = await chromium.OpenAsync(new Uri($"{service.Listener.Pages}#job=1"));
+
+        await SaysAsync(watched.Page.Locator("#settings"), "{seed: 9007199254740993, towns: [Zürich, 'a, b', '']}");
     }
 
     [BrowserFact]
@@ -69,21 +107,60 @@ public sealed class ConsoleStateTests(Chromium chromium)
         await sites.SubmitAsync("trial", $"by-site: true\n{OwnerPageTests.Trial}");
 
         await SaysAsync(owner.Locator("#list .gist"), "Table 1 of age");
+        await SaysAsync(owner.Locator("#list .about"), "from admin");
         await SaysAsync(analyst.Page.Locator("#plans"), "columns: [age, stage, marker]");
-        foreach (string state in new[] { "state", "east", "south" })
-        {
-            await sites.RunAsync($"approve 1 --state {state} --show --wait 5m");
-            await sites.RunAsync($"approve 1 --state {state}");
-        }
+        await ApproveAtAllAsync(sites);
 
         await SaysAsync(analyst.Page.Locator("#job-list [data-state=done]"), "1 trial");
         await analyst.Page.EvaluateAsync("location.hash = 'job=1'");
         var curves = analyst.Page.Locator(".result", new() { HasText = "curves:" }).Last;
         await SaysAsync(curves, "og-rank");
         await SaysAsync(analyst.Page.Locator("#settings"), "columns: [age, ");
-        Assert.NotEqual(0, await curves.Locator("figure img").CountAsync());
+        await CountsAsync(curves.Locator("figure img"), 1);
+        await SaysAsync(analyst.Page.Locator("#job-page"), "adds up the sites' sums");
+        await SaysAsync(analyst.Page.Locator("#job-page"), "The smallest coalition");
         await owner.Locator("nav").GetByText("Sent").ClickAsync();
         await SaysAsync(owner.Locator("#panels"), "1 answer with your site's own figures and its name");
+    }
+
+    [BrowserFact]
+    public async Task Questions_ThatWaitInAProject_ShowTheirFormulasFiltersAndAnalyst()
+    {
+        using var sites = new TrialSites();
+        await sites.StartAsync(new Uri("https://north.example"), forProjects: true);
+        sites.Folder.Write("trial.yaml", "purpose: Explore\nsites: [north, east, south]\nschema: schema.json\nends: 2999-12-31");
+        await sites.RunAsync($"project propose trial.yaml {sites.Connection}");
+        await ApproveAtAllAsync(sites);
+        await using var steward = await chromium.OpenAsync(sites.Page);
+        await steward.Page.GetByLabel("Your sign-in key").FillAsync(sites.Key);
+        await steward.Page.Keyboard.PressAsync("Enter");
+
+        // Each filter leaves out one of north's patients from the first answer.
+        const string Question = "project: trial\ntask: regression\nformula: age ~ arm\n";
+        sites.Folder.Write("all.yaml", Question);
+        await sites.RunAsync($"job submit all.yaml --wait {sites.Connection}");
+        string[] filters = ["days != 1304", "days != 707"];
+        foreach (string filter in filters)
+        {
+            await sites.SubmitAsync("ages", $"{Question}where: {filter}");
+        }
+
+        foreach (string filter in filters)
+        {
+            var request = steward.Page.Locator("#list a", new() { HasText = filter });
+            await SaysAsync(request, "age ~ arm");
+            await SaysAsync(request, ": a question");
+            await SaysAsync(request, "from admin");
+        }
+    }
+
+    private static async Task ApproveAtAllAsync(TrialSites sites)
+    {
+        foreach (string state in new[] { "state", "east", "south" })
+        {
+            await sites.RunAsync($"approve 1 --state {state} --show --wait 5m");
+            await sites.RunAsync($"approve 1 --state {state}");
+        }
     }
 
     private static async Task SignInAsync(IPage page, string role)

@@ -21,8 +21,9 @@ public sealed class FunctionsPageTests(Chromium chromium) : IDisposable
 
         service = demofl.connect(sys.argv[1], token_file="token")
         with service.open("code", schema="schema.json", sites=["north", "east", "south"]) as sites:
-            print("rows:", len(sites.oldest()), flush=True)
-            input()
+            while True:
+                print("rows:", len(sites.oldest()), flush=True)
+                input()
         """;
 
     private static readonly string[] Names = ["north", "east", "south"];
@@ -63,6 +64,24 @@ public sealed class FunctionsPageTests(Chromium chromium) : IDisposable
         await SaysAsync(list, "waits: east (its owner has paused the node)");
         await _sites.RunAsync("node resume --keys east");
         await CountsAsync(list.GetByText("paused the node"), 0);
+    }
+
+    [BrowserFact]
+    public async Task Job_ThatAnAdministratorHasPaused_WaitsUntilSheResumesIt()
+    {
+        await CallAsync();
+        await using var administrator = await chromium.OpenAsync(_console);
+        var page = administrator.Page;
+        await page.GetByText("Operate").ClickAsync();
+        await page.GetByLabel("Admin token").FillAsync((await File.ReadAllTextAsync(_sites.Folder["token"])).Trim());
+
+        await page.Locator("#hold").ClickAsync();
+        await CountsAsync(page.Locator("#hold:disabled"), 1);
+        _driver!.Say("call again");
+
+        await SaysAsync(page.Locator("#job-list"), "waits: an administrator has paused it");
+        await page.Locator("#go-on").ClickAsync();
+        await SaysAsync(page.Locator("#job-list b"), "runs");
     }
 
     public void Dispose()

@@ -71,24 +71,25 @@ function sectionsOf({ result, figure: main, figures: further, diagnostics }) {
   const figures = [...(main ? [['result-figure.svg', main]] : []), ...Object.entries(further)]
   const tables = result.shown ?? result.tables
   const questions = Object.entries(result.questions ?? {})
-
-  // One question's name can begin another's, so the longest name gets a file.
-  const names = questions.map(([name]) => name).sort((a, b) => b.length - a.length)
+  const names = questions.map(([name]) => name)
   const figuresOf = question => figures.filter(([file]) => names.find(name => file.startsWith(`result-${name}-`)) === question)
   const isOf = (name, table) => table.title.startsWith(`${name}: `)
   const ofQuestion = ([name, answer]) => ({
     title: `${name}: ${answer.title}`,
     tables: tables.filter(table => isOf(name, table)).map(table => ({ ...table, title: table.title.slice(name.length + 2) })),
     notes: answer.notes ?? [],
+    diagnostics: answer.diagnostics,
     figures: figuresOf(name),
   })
   const own = tables.filter(table => !names.some(name => isOf(name, table)))
-  return [{ title: result.title, tables: own, notes: result.notes, diagnostics, figures: figuresOf(undefined) }, ...questions.map(ofQuestion)]
+  const summary = { title: result.title, tables: own, notes: result.notes, diagnostics, figures: figuresOf(undefined) }
+  return [summary, ...questions.map(ofQuestion)]
 }
 
 export function resultCards(detail) {
-  const { job, result, plot, diagnostics } = detail
+  const { job, result, plot, diagnostics, methods } = detail
   const cards = result ? sectionsOf(detail).map(section => resultCard(detail, section)) : []
+  if (methods.length > 0) cards.push(card('Methods', ...methods.map(text => html('p', { text }))))
   if (!result && diagnostics.length > 0) cards.push(card('Warnings and notes', ...diagnostics.map(diagnosticLine)))
   if (plot && job.task === 'training') {
     // An evaluation mixes shares and counts, which have no common scale.

@@ -172,17 +172,23 @@ export function describe(round, now, nameOf, { part }) {
   return parts.join(' ')
 }
 
+/** Quotes a text that could be mistaken for several items, or for none. */
+const quoted = text => (/^$|[,:[\]{}']/.test(text) ? `'${text.replaceAll("'", "''")}'` : text)
+
+/** A number keeps its digits, of which a double may hold too few. */
+const asWritten = (_, value, { source }) => (typeof value === 'number' ? source : value)
+
 function flowText(value) {
-  if (typeof value === 'string') return settingText(value)
+  if (typeof value === 'string') return /^[[{]/.test(value) ? settingText(value) : quoted(value)
   if (Array.isArray(value)) return `[${value.map(flowText).join(', ')}]`
   if (value === null || typeof value !== 'object') return `${value}`
-  return `{${Object.entries(value).map(([key, item]) => `${key}: ${flowText(item)}`).join(', ')}}`
+  return `{${Object.entries(value).map(([key, item]) => `${quoted(key)}: ${flowText(item)}`).join(', ')}}`
 }
 
 /** A job stores a list or a map as JSON. This shows it as in a job file, without JSON's quotes and escapes. */
 export function settingText(text) {
   try {
-    return /^[[{]/.test(text) ? flowText(JSON.parse(text)) : text
+    return /^[[{]/.test(text) ? flowText(JSON.parse(text, asWritten)) : text
   } catch {
     return text
   }

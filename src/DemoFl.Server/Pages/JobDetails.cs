@@ -1,7 +1,9 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
@@ -12,7 +14,7 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
-internal sealed class JobDetails
+internal sealed partial class JobDetails
 {
     public const string ResultFile = "result.json";
     private const string PageFile = "result.html";
@@ -74,6 +76,7 @@ internal sealed class JobDetails
         {
             Sites = job.HasModel ? report.Content?.Sites : SitesOfQuery(job, folder, result.Content),
             Figures = FurtherFigures(jobs, job, files),
+            Methods = result.Content is null ? [] : [.. MethodsOf(jobs, job, report.Content)],
         };
 
         JobFileRow FileRow(JobFileInfo file) => new(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file));
@@ -92,6 +95,24 @@ internal sealed class JobDetails
 
         return [.. files, JobFolder.Describe(folder, $"{RunFiles.Checkpoints}/{Path.GetFileName(path)}")];
     }
+
+    /// <summary>Only a result's page stores the paragraph on its methods.</summary>
+    private static IEnumerable<string> MethodsOf(JobsView jobs, JobEntry job, RunReport? report)
+    {
+        string page = Read(jobs, job, PageFile, Encoding.UTF8.GetString).Content ?? "";
+        if (MethodsParagraph().Match(page) is { Success: true } methods)
+        {
+            yield return WebUtility.HtmlDecode(methods.Groups["text"].Value);
+        }
+
+        if (report?.Guarantee is { } guarantee)
+        {
+            yield return $"{guarantee.Privacy} {guarantee.Recovery}";
+        }
+    }
+
+    [GeneratedRegex(@"<strong>Methods\.</strong> (?<text>[^<]*)")]
+    private static partial Regex MethodsParagraph();
 
     private static Dictionary<string, string> FurtherFigures(JobsView jobs, JobEntry job, IEnumerable<JobFileInfo> files)
     {

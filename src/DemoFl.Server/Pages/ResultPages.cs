@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
@@ -99,7 +100,17 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     private JobEntry WithWait(JobsView jobs, JobEntry job, Caller? caller)
     {
         job = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow());
-        if (job is not { State: JobState.Running, HasModel: false, Waiting: "" } || current.RunFor(caller) is not { } run)
+        if (job is not { State: JobState.Running, Waiting: "" } || current.RunFor(caller) is not { } run || run.Job != job.Number)
+        {
+            return job;
+        }
+
+        if (run.Loop.Wait.Phase == CoordinatorPhase.Held)
+        {
+            return new JobEntry(job) { Waiting = "an administrator has paused it" };
+        }
+
+        if (job.HasModel)
         {
             return job;
         }

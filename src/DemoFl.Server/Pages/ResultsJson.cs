@@ -70,6 +70,9 @@ internal sealed record JobDetail(
 
     /// <summary>The result's other figures, such as those of a plan's questions, by the names of their files.</summary>
     public IReadOnlyDictionary<string, string> Figures { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The paragraphs that a result's report has and result.json lacks: its methods, and who could read a site's answer.</summary>
+    public IReadOnlyList<string> Methods { get; init; } = [];
 }
 
 /// <summary>A file for download, with its size in bytes.</summary>
