@@ -29,12 +29,15 @@ internal sealed record ChainTarget(int Input, int[] Categories, ChainFeature[] P
 internal sealed record ChainDesign(Imputation Imputation, InputSummary[] Summaries, ChainTarget[] Targets)
 {
     /// <summary>Equal for chains that have the same models, of the same observed values as far as their sums tell.</summary>
-    public string Key
+    public string Key => string.Join('\n', [Seed, .. Summaries.Select(summary => $"{summary}")]);
+
+    /// <summary>Seeds the draws. It lacks the moments, whose last bits differ between processors.</summary>
+    public string Seed
     {
         get
         {
             var models = Targets.Select(target => $"{string.Join(',', target.Categories)} {string.Join(',', target.Predictors)}");
-            return string.Join('\n', [Imputation.Key, .. Summaries.Select(summary => $"{summary}"), .. models]);
+            return string.Join('\n', [Imputation.Key, .. Summaries.Select(summary => $"{summary.Rows}"), .. models]);
         }
     }
 

@@ -111,7 +111,7 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
             variance = Math.Pow(2, Math.Clamp(Math.Round(Math.Log2(meanSquare)), -12, 4));
         }
 
-        var random = new Random(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{design.Key}\n{_steps.Count}"))));
+        var random = new Random(BitConverter.ToInt32(SHA256.HashData(Encoding.UTF8.GetBytes($"{design.Seed}\n{_steps.Count}"))));
         var all = fits.SelectMany(fit => isDraw ? Draw(fit) : [1, .. fit.Start + Damped(fit.Change)]);
         double[] stored = [isDraw ? 1 : 0, variance, .. all.Select(value => Math.Round(value, Decimals))];
         return Array.TrueForAll(stored, double.IsFinite) ? stored : [];

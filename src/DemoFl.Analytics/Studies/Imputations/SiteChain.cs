@@ -44,10 +44,17 @@ internal sealed class SiteChain
         _targets = Array.ConvertAll(design.Targets, IncompleteOf);
 
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(Encoding.UTF8.GetBytes(design.Key));
-        Array.ForEach(_observed, values => hash.AppendData(MemoryMarshal.AsBytes(values.AsSpan())));
+        hash.AppendData(Encoding.UTF8.GetBytes(design.Seed));
+        foreach (var input in design.Imputation.Inputs)
+        {
+            // The last bits of a computed value differ between machines.
+            float[] rounded = Array.ConvertAll(input.ValuesAt(rows), value => double.IsNaN(value) ? float.NaN : (float)value);
+            hash.AppendData(MemoryMarshal.AsBytes(rounded.AsSpan()));
+        }
+
         _random = new Xoshiro256StarStar(BitConverter.ToInt32(hash.GetCurrentHash()), threadSafe: false);
-        hash.AppendData(Encoding.UTF8.GetBytes(string.Join(' ', parties)));
+        Array.ForEach(_observed, values => hash.AppendData(MemoryMarshal.AsBytes(values.AsSpan())));
+        hash.AppendData(Encoding.UTF8.GetBytes(string.Join(' ', [design.Key, .. parties])));
         _id = Convert.ToHexStringLower(hash.GetCurrentHash());
     }
 
