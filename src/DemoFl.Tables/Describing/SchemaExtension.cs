@@ -72,7 +72,12 @@ internal sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string
     }
 
     /// <summary>Drafts the columns that had no values in the earlier files, and have some in this one.</summary>
-    private static void DraftEmptyColumns(IList<SchemaField> fields, string path, TableOptions? options, ICollection<string> changes)
+    private static void DraftEmptyColumns(
+        ImmutableArray<SchemaField>.Builder fields,
+        string path,
+        TableOptions? options,
+        ImmutableArray<string>.Builder changes
+    )
     {
         var empty = fields.Index().Where(field => FieldDraft.IsOfEmptyColumn(field.Item)).ToDictionary(field => field.Item.Name);
         if (empty.Count == 0)
