@@ -100,7 +100,8 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
     private JobEntry WithWait(JobsView jobs, JobEntry job, Caller? caller)
     {
         job = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow());
-        if (job is not { State: JobState.Running, Waiting: "" } || current.RunFor(caller) is not { } run || run.Job != job.Number)
+        bool seemsToRun = job is { State: JobState.Running, Waiting: "" };
+        if (!seemsToRun || current.RunFor(caller) is not { } run || run.Job != job.Number)
         {
             return job;
         }

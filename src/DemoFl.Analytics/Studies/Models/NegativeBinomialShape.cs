@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using MathNet.Numerics;
 
 namespace DemoFl.Analytics.Studies;
