@@ -35,7 +35,7 @@ internal static class SiteLines
     {
         yield return node switch
         {
-            { InRun: true } => "in the run",
+            { InRun: true, Paused: false } => "in the run",
             _ when member is { Removed: true } => "removed",
             { Left: true } => "offline",
             { Paused: true } => "paused by its owner",
