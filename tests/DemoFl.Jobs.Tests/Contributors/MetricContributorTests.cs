@@ -59,6 +59,26 @@ public sealed class MetricContributorTests
         Assert.Empty(contributors.Shown);
     }
 
+    /// <summary>A party that overflows sends random counters, of which a few in a hundred look like accuracies in two units.</summary>
+    [Fact]
+    public void Take_APartyHasOverflowed_AlwaysWidensTheLimits()
+    {
+        var (rules, asked) = RoundOf(new(), parties: 4);
+        var spec = asked with { Details = asked.Details! with { IsExact = true, Limits = new([0]) } };
+        var layout = new ParameterLayout([new TensorShape("t0", [2])]);
+        var state = new TrainingState(Blob.CopyOf(new float[2]), 0, new ClipState(1, 0), moments: null, judged: null);
+        var averaging = new FederatedAveraging(rules, model: null, heldOut: null, layout);
+        using var random = new SecureRounding();
+        for (int draw = 0; draw < 5000; draw++)
+        {
+            var vector = new RingVector(RingWidth.Bits32, layout.Length);
+            var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
+            new ExactEncoding(4, layout.Ranges()).Write([0, 0], [100, 0], count: 1, [0], random, dither: null, vector, lanes);
+
+            Assert.Throws<RescaleException>(() => averaging.Take(state, spec, new RoundSum(4, vector, lanes, [])));
+        }
+    }
+
     [Theory]
     [InlineData(2, null, 0)]
     [InlineData(3, 0.25, 1)]

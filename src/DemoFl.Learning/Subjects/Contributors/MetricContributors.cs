@@ -10,7 +10,7 @@ internal sealed class MetricContributors
     private readonly List<int> _shown = [];
     private readonly string? _refusal;
 
-    /// <summary>Reads a round's marks. After an overflow they are random, like the counters that hold them.</summary>
+    /// <summary>Reads the marks of a round in which no party has overflowed.</summary>
     public MetricContributors(CoordinatorRules rules, RoundSpec spec, RoundSum sum, TrainingHistory? history = null)
     {
         Sum = sum;
@@ -136,7 +136,7 @@ internal sealed class MetricContributors
         );
     }
 
-    /// <summary>Follows the check for an overflow.</summary>
+    /// <summary>Ends a job that cannot compare its accuracies.</summary>
     /// <exception cref="UnusableSumException">The job decides by an accuracy that its parties report in different units.</exception>
     public void RequireOneUnit()
     {

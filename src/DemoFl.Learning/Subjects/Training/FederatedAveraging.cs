@@ -22,6 +22,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     /// <exception cref="RescaleException">The sum holds no update.</exception>
     public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
     {
+        WeightedMean.RejectOverflow(spec, sum, state.Parameters, layout);
         var contributors = new MetricContributors(rules, spec, sum, state.History);
         if (contributors.Repeat is { } count)
         {

@@ -72,20 +72,32 @@ internal static class WeightedMean
         }
 
         var encoding = new ExactEncoding(spec.Participants.Length, layout!.Ranges());
-        if (spec.Purpose == RoundPurpose.Update && encoding.Overflows(lanes) == 0)
-        {
-            return new(encoding.NextLimits(lanes, model, Totals(spec, sum).SampleCount));
-        }
-
-        int[] limits = encoding.NextLimits(lanes, model, count: 0);
         if (spec.Purpose == RoundPurpose.Calibration)
         {
             var counted = details.Contributors is { } asked ? asked with { Shown = shownFigures } : null;
-            throw new RescaleException(new(limits)) { Contributors = counted };
+            throw new RescaleException(new(encoding.NextLimits(lanes, model, count: 0))) { Contributors = counted };
         }
 
-        // Parties train again after an overflow. Limits only grow meanwhile, so that the repeats end.
-        throw new RescaleException(new(limits.Zip(details.Limits, Math.Max)));
+        RejectOverflow(spec, sum, model, layout);
+        return new(encoding.NextLimits(lanes, model, Totals(spec, sum).SampleCount));
+    }
+
+    /// <summary>After an overflow the counters are random, so this check precedes every reading of them.</summary>
+    /// <exception cref="RescaleException">A party's update has exceeded a limit.</exception>
+    public static void RejectOverflow(RoundSpec spec, RoundSum sum, ReadOnlySpan<float> model, ParameterLayout? layout)
+    {
+        if (spec.Details is not { IsExact: true, Purpose: RoundPurpose.Update } details || sum.Lanes is not { } lanes)
+        {
+            return;
+        }
+
+        var encoding = new ExactEncoding(spec.Participants.Length, layout!.Ranges());
+        if (encoding.Overflows(lanes) != 0)
+        {
+            // Parties train again after an overflow. Limits only grow meanwhile, so that the repeats end.
+            int[] limits = encoding.NextLimits(lanes, model, count: 0);
+            throw new RescaleException(new(limits.Zip(details.Limits, Math.Max)));
+        }
     }
 
     private static RoundTotals AddPlain(RoundSpec spec, RoundSum sum, Span<float> model)
