@@ -103,6 +103,11 @@ internal sealed class ProjectHistory : IAsyncDisposable
             string outcome = $"{random.Next(1, 900) + change},{"ab"[random.Next(2)]},{random.Next(2) == 0}";
             yield return $"{age},{random.Next(1, 900) + change},{outcome},{random.Next(99)}";
         }
+
+        if (table.HasGrown)
+        {
+            yield return "50,400,400,a,True,7";
+        }
     }
 
     private static string ChangeOf(Trait term) =>
@@ -265,7 +270,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
             case Act.Deny:
                 RequestToDeny(step)!.Deny(note: "");
                 break;
-            case Act.Touch or Act.Replace or Act.Undo:
+            case Act.Touch or Act.Replace or Act.Undo or Act.Grow:
                 WriteTable();
                 break;
             case Act.Night:

@@ -81,6 +81,7 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, training alone, accept, resume, training alone, call alone, accept, resume", "-+--+"),
         ("propose, approve, narrow work, amend, approve, training, ages", "-+"),
         ("propose, approve, narrow columns questions, amend modest, approve, amend, approve, doses, ages, curves", "-+-"),
+        ("propose, approve, training slow, grow, continue, training", "--"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

@@ -87,7 +87,7 @@ internal sealed class ProjectModel(Step proposal)
             _disputed.Add(_attempts[^1].Job.Act);
         }
 
-        if (step.Act is Act.Touch or Act.Replace or Act.Undo or Act.Restore)
+        if (step.Act is Act.Touch or Act.Replace or Act.Undo or Act.Grow or Act.Restore)
         {
             Writes++;
         }
@@ -96,7 +96,8 @@ internal sealed class ProjectModel(Step proposal)
         {
             Act.Touch => Table with { Touched = (Table.Touched % 2) + 1 },
             Act.Replace => new TableState(Table.Generation + 1, Touched: 0),
-            Act.Undo => Table with { Touched = 0 },
+            Act.Undo => new TableState(Table.Generation, Touched: 0),
+            Act.Grow => Table with { HasGrown = true },
             _ => Table,
         };
         if (step.Act == Act.Backup)

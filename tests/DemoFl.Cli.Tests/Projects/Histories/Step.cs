@@ -45,6 +45,9 @@ internal enum Act
     Replace,
     Undo,
 
+    /// <summary>The table gains a person. Unlike a change, that does not stop running training.</summary>
+    Grow,
+
     /// <summary>A day passes.</summary>
     Night,
     Crash,
@@ -214,8 +217,8 @@ internal sealed record Step(Act Act, params Trait[] Traits)
     private static Trait[] Between(Trait first, Trait last) => [.. Enum.GetValues<Trait>().Where(trait => trait >= first && trait <= last)];
 }
 
-/// <summary>A version of the table. Two generations share no row, and within one the versions differ in up to two persons.</summary>
-internal readonly record struct TableState(int Generation, int Touched)
+/// <summary>A version of the table. Two generations share no row, and within one the versions differ in up to three persons.</summary>
+internal readonly record struct TableState(int Generation, int Touched, bool HasGrown = false)
 {
-    public bool IsCloseTo(TableState other) => Generation == other.Generation && Touched != other.Touched;
+    public bool IsCloseTo(TableState other) => Generation == other.Generation && this != other;
 }
