@@ -76,15 +76,17 @@ def time_over_links(files: list[Path]) -> None:
     loop = asyncio.new_event_loop()
     threading.Thread(target=loop.run_forever, daemon=True).start()
     folder = files[0].parent
+    policy = folder / "policy.yaml"
+    policy.write_text("subjects: [cox]\nlevel: audited\n")
     with Service(folder) as service:
         service.start_server()
         for site, file in zip(SITES, files):
             port = asyncio.run_coroutine_threadsafe(SiteLink(ROUND_TRIP).open(service.port), loop).result()
             link = SimpleNamespace(address=f"http://127.0.0.1:{port}")
-            service.start_node(site, f"--data={file}", "--allow=cox", "--level=audited", link=link)
+            service.start_node(site, f"--data={file}", f"--policy={policy}", link=link)
         for name, further in [("first", []), ("second", ["--set=robust=true"])]:
             start = time.monotonic()
-            submit = ["job", "submit", *settings_in(folder), *further, f"--set=sites={','.join(SITES)}", "--follow"]
+            submit = ["job", "submit", *settings_in(folder), *further, f"--set=sites={','.join(SITES)}", "--wait"]
             service.operate(*submit)
             print(f"Over links with {1000 * ROUND_TRIP:.0f} ms, the {name} question takes {time.monotonic() - start:.1f} s.", flush=True)
 
