@@ -86,12 +86,12 @@ public sealed class ConsoleStateTests(Chromium chromium)
     [BrowserFact]
     public async Task Settings_WithAMap_AreShownAsInAJobFile()
     {
-        const string Stored = """{"seed":9007199254740993,"towns":["Z\u00FCrich","a, b",""]}""";
+        const string Stored = """{"seed":9007199254740993,"towns":["Z\u00FCrich","a, b","[0,20)",""]}""";
         await using var service = await StoredService.StartAsync();
         await service.Listener.Current.Jobs!.Store.ChangeAsync(1, job => new JobEntry(job) { Settings = { ["config"] = Stored } });
         await using var watched = await chromium.OpenAsync(new Uri($"{service.Listener.Pages}#job=1"));
 
-        await SaysAsync(watched.Page.Locator("#settings"), "{seed: 9007199254740993, towns: [Zürich, 'a, b', '']}");
+        await SaysAsync(watched.Page.Locator("#settings"), "{seed: 9007199254740993, towns: [Zürich, 'a, b', '[0,20)', '']}");
     }
 
     [BrowserFact]

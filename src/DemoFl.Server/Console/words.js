@@ -179,17 +179,20 @@ const quoted = text => (/^$|[,:[\]{}']/.test(text) ? `'${text.replaceAll("'", "'
 const asWritten = (_, value, { source }) => (typeof value === 'number' ? source : value)
 
 function flowText(value) {
-  if (typeof value === 'string') return /^[[{]/.test(value) ? settingText(value) : quoted(value)
+  if (typeof value === 'string') return nestedText(value) ?? quoted(value)
   if (Array.isArray(value)) return `[${value.map(flowText).join(', ')}]`
   if (value === null || typeof value !== 'object') return `${value}`
   return `{${Object.entries(value).map(([key, item]) => `${quoted(key)}: ${flowText(item)}`).join(', ')}}`
 }
 
-/** A job stores a list or a map as JSON. This shows it as in a job file, without JSON's quotes and escapes. */
-export function settingText(text) {
+/** Null unless the text is a list or a map in JSON. */
+function nestedText(text) {
   try {
-    return /^[[{]/.test(text) ? flowText(JSON.parse(text, asWritten)) : text
+    return /^[[{]/.test(text) ? flowText(JSON.parse(text, asWritten)) : null
   } catch {
-    return text
+    return null
   }
 }
+
+/** A job stores a list or a map as JSON. This shows it as in a job file, without JSON's quotes and escapes. */
+export const settingText = text => nestedText(text) ?? text

@@ -25,5 +25,6 @@ public sealed class RequestHistoryTests(ITestOutputHelper output)
         int interruptions = histories.Sum(history => history.Interruptions);
         output.WriteLine($"{draws} histories, with {histories.Sum(h => h.Answers)} answers and {interruptions} interrupted decisions.");
         Assert.Equal(0, histories.Count(history => history.Violation is not null));
+        Assert.True(draws < 20 || histories.Exists(history => history.Answers > 0), "No history has an answer.");
     }
 }
