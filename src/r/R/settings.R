@@ -88,7 +88,7 @@ at_item <- function(name, values) {
   if (!is.atomic(values) || anyNA(values)) {
     fail("at takes numbers and categories, as in at = list(arm = c(\"control\", \"drug\"), age = 60).")
   }
-  texts <- if (is.numeric(values)) number_text(values) else if (is.logical(values)) values else sprintf("\"%s\"", as.character(values))
+  texts <- if (is.numeric(values)) number_text(values) else if (is.logical(values)) values else lapply(as.character(values), quoted_text)
   sprintf("%s = c(%s)", quoted_name(name), toString(texts))
 }
 

@@ -30,6 +30,10 @@ test_that("the keys of questions are converted like a job's, and arguments overr
   expect_equal(job_arguments(list(min_rows = 1, by = "a"), list(`min-rows` = 2), tempdir()), c("--set=by=a", "--set=min-rows=2"))
 })
 
+test_that("a category in at keeps its quotes", {
+  expect_equal(set_by(at = list(size = c("5\" wide", "don't know"))), "at=size = c('5\" wide', \"don't know\")")
+})
+
 test_that("values that would change their meaning are refused", {
   expect_error(set_by(family = binomial("probit")), "link probit", class = "demofl_error")
   expect_error(set_by(family = Gamma), "no family Gamma")
