@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Threading.Channels;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
@@ -335,13 +336,13 @@ internal sealed class NodeLoop : IDisposable
                 frame.VectorDelivered.Versions = _rounds.Versions;
                 await _session.SendAsync(frame);
                 break;
+            case NodeEffect.Tell { Message: NodeMessage.Declined declined }:
+                _rounds.CancelPrefetch();
+                await _outage.NoteAsync(new Decline(declined.Cause, declined.Reason), cancellation);
+                var permit = Permit.ForDecline(NodeGate.Of(_options), _session.Run, declined.Round, declined.Reason);
+                await _session.DeclineAsync(permit, declined.Round, declined.Cause);
+                break;
             case NodeEffect.Tell m:
-                if (m.Message is NodeMessage.Declined declined)
-                {
-                    _rounds.CancelPrefetch();
-                    await _outage.NoteAsync(new Decline(declined.Cause, declined.Reason), cancellation);
-                }
-
                 await _session.TellAsync(m.Message);
                 break;
             case NodeEffect.RecommendToPeers m:

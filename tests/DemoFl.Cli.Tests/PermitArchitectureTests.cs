@@ -81,6 +81,7 @@ public sealed class PermitArchitectureTests
         "Holder.Contribute",
         "VectorPool.Own",
         "ILedgerWays.Offer",
+        "NodeReports.Hold",
     ];
 
     /// <summary>The callers that need no permit, with the reason.</summary>
@@ -93,6 +94,7 @@ public sealed class PermitArchitectureTests
         ["InstitutionService.TakeAsync"] = "relays another institution's sealed passages",
         ["PeerNetwork.Refuse"] = "returns another institution's sealed passage",
         ["VectorPieces.Of"] = "belongs to the demonstration of an attack, which has no network",
+        ["NodeReports.CheckedHold"] = "bounds a hold that the server has received",
         ["LedgerNode.Say"] = "offers again what is in the pool",
     };
 

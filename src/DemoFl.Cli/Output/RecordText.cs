@@ -35,6 +35,7 @@ internal static class RecordText
         LogKind.Sum => $"round {line.Text(LogField.Round)}, attempt {line.Text(LogField.Attempt)}: as a leader, the sum of "
             + $"{line.Text(LogField.Parties)} parties' masks, {Bytes.Show(line.Count(LogField.Length))}, to {Receiver(line)}",
         LogKind.Declined => $"round {line.Text(LogField.Round)}: {line.Text(LogField.Reason)}",
+        LogKind.Refusal when line.Text(LogField.Job) is not "" => $"job {line.Text(LogField.Job)}; told: {line.Text(LogField.Told)}",
         LogKind.Refusal => $"round {line.Text(LogField.Round)}, as a {line.Text(LogField.As)}; told: {line.Text(LogField.Told)}",
         LogKind.Ended => $"round {line.Text(LogField.Round)}: {line.Text(LogField.Outcome)}"
             + $"{(line.Text(LogField.Parties) is { Length: > 0 } parties ? $", {parties} parties in the sum" : $": {line.Text(LogField.Reason)}")}",

@@ -119,6 +119,9 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
         new(LogKind.Refusal, [(LogField.Round, Number(round.Value)), (LogField.As, asLeader ? "leader" : "party"),
             (LogField.Told, Short(told))]);
 
+    /// <summary>What the coordinator was told of a job that this node stays out of.</summary>
+    public static RecordNote ToldOfJob(uint job, string told) => new(LogKind.Refusal, [(LogField.Job, job), (LogField.Told, Short(told))]);
+
     /// <summary>How a round ended; |B| where it committed.</summary>
     public static RecordNote Ended(Round round, int? parties, string? abortReason) => new(LogKind.Ended,
     [

@@ -15,10 +15,13 @@ internal enum Payload
 
     /// <summary>A leader's sum or key, and its messages in a three-party computation.</summary>
     Sum,
+
+    /// <summary>The reason for which a party declines a round or stays out of a job. It can depend on the rows.</summary>
+    Reason,
 }
 
 /// <summary>
-/// Proof that one answer or sum has passed the <see cref="AnswerGate"/>. Every method that sends either takes one, and calls
+/// Proof that one answer, sum or reason has passed the <see cref="AnswerGate"/>. Every method that sends those takes one, and calls
 /// <see cref="Require"/>. The constructor is private, and each factory runs the gate's checks first.
 /// </summary>
 internal sealed class Permit
@@ -44,6 +47,9 @@ internal sealed class Permit
 
     /// <summary>The form in which the answer reaches its readers.</summary>
     public AnswerForm Form { get; private init; }
+
+    /// <summary>The text that a permit for a <see cref="Payload.Reason"/> lets leave; empty for the others.</summary>
+    public string Reason { get; private init; } = "";
 
     /// <summary>Judges the round by the policy, reads the owner's approvals again, and charges the answer.</summary>
     /// <exception cref="NoAnswerException">The gate refuses.</exception>
@@ -85,6 +91,14 @@ internal sealed class Permit
         return new Permit(gate, Payload.Vector, default, new Round((ulong)block));
     }
 
+    /// <summary>Records why the party declines a round.</summary>
+    public static Permit ForDecline(AnswerGate gate, RunId run, Round round, string reason) =>
+        ForReason(gate, RecordNote.Told(round, asLeader: false, reason), run, round, reason);
+
+    /// <summary>Records why the party stays out of a job. The permit names no round.</summary>
+    public static Permit ForHold(AnswerGate gate, RunId run, uint job, string reason) =>
+        ForReason(gate, RecordNote.ToldOfJob(job, reason), run, default, reason);
+
     /// <summary>Records this answer's vector for one receiver. The round is counted once, also if a leader is replaced.</summary>
     /// <param name="order">The round request.</param>
     /// <param name="notes">Describe the vector, and any key that ends its upload.</param>
@@ -106,6 +120,21 @@ internal sealed class Permit
         {
             throw new InvalidOperationException($"A permit for {_payload} of round {_round} does not cover {payload} of round {round}.");
         }
+    }
+
+    /// <summary>The server must hear that the party is missing, so a reason that cannot be recorded gives way to a fixed one.</summary>
+    private static Permit ForReason(AnswerGate gate, RecordNote note, RunId run, Round round, string reason)
+    {
+        try
+        {
+            gate.Record(note);
+        }
+        catch (RecordException)
+        {
+            reason = DropReasons.Unrecorded;
+        }
+
+        return new Permit(gate, Payload.Reason, run, round) { Reason = reason };
     }
 
     private static void RequireNone(string? refusal)

@@ -218,7 +218,19 @@ internal sealed class ServerSession : IDisposable
             return;
         }
 
+        if (message is NodeMessage.Declined)
+        {
+            throw new InvalidOperationException("The reason for declining a round needs a permit.");
+        }
+
         await SendAsync(NodeFrames.ToWire(message));
+    }
+
+    /// <summary>Tells the coordinator that this party sits a round out, with the permit's reason.</summary>
+    public Task DeclineAsync(Permit permit, Round round, DeclineCause cause)
+    {
+        permit.Require(Payload.Reason, Run, round);
+        return SendAsync(NodeFrames.ToWire(new NodeMessage.Declined(round, permit.Reason) { Cause = cause }));
     }
 
     /// <summary>Sends a short envelope to another node.</summary>

@@ -70,7 +70,6 @@ internal sealed class EffectRecord(OwnerRecord record, string name, ILogger logg
 
     private RecordNote? NoteOf(NodeEffect effect) => effect switch
     {
-        NodeEffect.Tell { Message: NodeMessage.Declined m } => RecordNote.Told(m.Round, asLeader: false, m.Reason),
         NodeEffect.Tell { Message: NodeMessage.LeaderRefused m } => RecordNote.Told(m.Round, asLeader: true, m.Reason),
         NodeEffect.Report { Event: NodeEvent.Declined m } => RecordNote.Declined(m.Round, m.Reason),
         NodeEffect.Report { Event: NodeEvent.RoundEnded m } => RecordNote.Ended(m.Round, m.AbortReason is null ? _committedParties : null, m.AbortReason),

@@ -23,7 +23,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
 
     private readonly RunMemories _memories = new();
-    private readonly JobHolds _holds = new();
+    private readonly JobHolds _holds;
     private readonly PresenceLink _link;
     private readonly OpenJobs _jobs;
     private readonly bool _stays;
@@ -46,6 +46,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         Owner = owner;
         _stays = stays;
         _name = options.Name;
+        _holds = new JobHolds(NodeGate.Of(options));
         _link = new PresenceLink(options, servers, owner, _holds);
         _jobs = new OpenJobs(owner, _memories);
         Turn = _link.Turn;

@@ -1,10 +1,12 @@
+using DemoFl.Consent;
 using DemoFl.V1;
 using DemoFl.Wire;
 
 namespace DemoFl.Node.Standby;
 
 /// <summary>The jobs that a node has seen and not joined, by job number. Thread-safe.</summary>
-internal sealed class JobHolds
+/// <param name="gate">Permits the reasons that the server is told.</param>
+internal sealed class JobHolds(AnswerGate gate)
 {
     private readonly Lock _gate = new();
     private readonly ChangeSignal _change = new();
@@ -44,10 +46,13 @@ internal sealed class JobHolds
     /// <summary>Sets a job's hold and returns whether its message is new.</summary>
     public bool Set(JobOffer offer, Holdup holdup, string message, int connection)
     {
+        // A reason is recorded once, however often the node tries again.
+        var same = Array.Find(Snapshot(), entry => entry.Run == offer.Run && entry.Permit.Reason == holdup.Told);
+        var permit = same?.Permit ?? Permit.ForHold(gate, offer.Run, offer.Brief.Number, holdup.Told);
         lock (_gate)
         {
             _holds.Remove(offer.Brief.Number, out var before);
-            _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, message, connection)
+            _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, permit, message, connection)
             {
                 // A project's job has weeks to find its sites, so a refusal must end it.
                 IsFinal = offer.Project is not "" && holdup is { Kind: HoldKind.Refused, MayPass: false },
@@ -91,10 +96,14 @@ internal sealed class JobHolds
         }
     }
 
-    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection)
+    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, Permit Permit, string Message, int Connection)
     {
         public bool IsFinal { get; init; }
 
-        public JobHold ToWire() => NodeReports.Hold(Job, Holdup.Kind, Holdup.Told, IsFinal, Holdup.IsQueued);
+        public JobHold ToWire()
+        {
+            Permit.Require(Payload.Reason, Run, round: default);
+            return NodeReports.Hold(Job, Holdup.Kind, Permit.Reason, IsFinal, Holdup.IsQueued);
+        }
     }
 }

@@ -37,6 +37,24 @@ public sealed class PermitTests : FolderTests
     }
 
     [Fact]
+    public void ForDecline_LogThatCannotBeWritten_PermitsOnlyAFixedReason()
+    {
+        const string Reason = "the cohort has too few persons";
+        using var folder = OwnerFolder.Take(Folder.Path, "alice");
+        var chain = RecordChain.Open(folder.Path, TimeProvider.System, maxBytes: 1);
+        using var record = OwnerRecord.Open(chain, "alice");
+        var gate = new AnswerGate(rules: null, record, spending: null);
+
+        var recorded = Permit.ForDecline(gate, Order.Run, Order.Round, Reason);
+        // Each line begins a file, and a folder is in the way of the third.
+        Directory.CreateDirectory(Path.Combine(folder.Path, "000003.jsonl"));
+        var unrecorded = Permit.ForDecline(gate, Order.Run, Order.Round, Reason);
+
+        Assert.Equal([Reason, DropReasons.Unrecorded], [recorded.Reason, unrecorded.Reason]);
+        Assert.Equal(Reason, RecordReader.Read(folder.Path).Lines.Single(line => line.Event == LogKind.Refusal).Text(LogField.Told));
+    }
+
+    [Fact]
     public void ForVector_AfterARefusalAndForAReplacementLeader_CountsOneRound()
     {
         using var folder = OwnerFolder.Take(Folder.Path, "alice");
