@@ -113,12 +113,12 @@ public sealed class ConsoleStateTests(Chromium chromium)
 
         await SaysAsync(analyst.Page.Locator("#job-list [data-state=done]"), "1 trial");
         await analyst.Page.EvaluateAsync("location.hash = 'job=1'");
-        var curves = analyst.Page.Locator(".result", new() { HasText = "curves:" }).Last;
-        await SaysAsync(curves, "og-rank");
+        var report = analyst.Page.FrameLocator(".result iframe").Locator("body");
+        await SaysAsync(report, "og-rank");
         await SaysAsync(analyst.Page.Locator("#settings"), "columns: [age, ");
-        await CountsAsync(curves.Locator("figure img"), 1);
-        await SaysAsync(analyst.Page.Locator("#job-page"), "adds up the sites' sums");
-        await SaysAsync(analyst.Page.Locator("#job-page"), "The smallest coalition");
+        await Assertions.Expect(report.Locator("h1:has-text('curves') ~ figure svg").First).ToBeVisibleAsync();
+        await SaysAsync(report, "adds up the sites' sums");
+        await SaysAsync(report, "The smallest coalition");
         await owner.Locator("nav").GetByText("Sent").ClickAsync();
         await SaysAsync(owner.Locator("#panels"), "1 answer with your site's own figures and its name");
     }

@@ -82,7 +82,7 @@ public sealed class JobPageTests(Chromium chromium)
         await page.GetByLabel("Access token").FillAsync("analyst");
         await CountsAsync(page.Locator(".result"), 0);
         await page.Keyboard.PressAsync("Enter");
-        await SaysAsync(page.Locator(".result tbody"), "<b>age</b>61.23rare–");
+        await SaysAsync(page.FrameLocator(".result iframe").Locator("tbody"), "<b>age</b>61.23 rare–");
 
         var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("result.json").ClickAsync());
         Assert.Equal(
@@ -98,51 +98,64 @@ public sealed class JobPageTests(Chromium chromium)
     }
 
     [BrowserFact]
-    public async Task Result_StoredByThisReleaseOrTheThird_IsShownAsTheCommandPrintsIt()
+    public async Task Result_StoredByThisReleaseOrTheThird_IsShownAsItsReport()
     {
         await using var service = await StoredService.StartAsync();
         const string Figure = "<svg class=\"figure\" viewBox=\"0 0 80 40\"><text>x</text></svg>";
         object?[][] rows =
         [
             ["stage", "0.125"],
-            ["  <i>II</i>", "12.5"],
+            ["<i>II</i>", "12.5"],
         ];
         var result = new TaskResult("Model", [new("exact", "Exact", ["term"], [new object?[] { "hidden" }])])
         {
             Shown = [new("summary", "Terms", ["term", "ratio"], rows)],
             Diagnostics = [GeneralCodes.OfText("Few rows.")],
             Notes = ["Three sites."],
+            Figure = Figure,
         };
-        var json = result.ToJson("cox");
-        service.Folder.Write("jobs/0001/result.json", json.ToJsonString());
         string earlier =
             $"<h1>Model</h1><p>Warning: Few rows.</p>{Figure}<h2>Terms</h2><div class=\"scroll\"><table>\n"
             + "<tr><th>term</th><th>ratio</th></tr>\n<tr><td>stage</td><td>0.125</td></tr>\n"
-            + "<tr><td>  &lt;i&gt;II&lt;/i&gt;</td><td>12.5</td></tr>\n</table></div>\n<p>Three sites.</p>";
+            + "<tr><td>&lt;i&gt;II&lt;/i&gt;</td><td>12.5</td></tr>\n</table></div>\n<p>Three sites.</p>";
+        service.Folder.Write("jobs/0001/result.json", result.ToJson("cox").ToJsonString());
         service.Folder.Write("jobs/0001/result.html", PageHead.Around("Model", earlier));
-        json[TaskResult.ShownField] = result.ShownToJson();
-        service.Folder.Write("jobs/0003/result.json", json.ToJsonString());
-        service.Folder.Write($"jobs/0003/{FigureFile.Name}", FigureFile.Of(Figure));
-        string latex = service.Folder.Write("jobs/0003/result-summary.tex", ResultLatex.Of(result, result.Shown[0]));
+        service.Folder.Write("jobs/0003/result.json", result.ToJson("cox").ToJsonString());
+        service.Folder.Write("jobs/0003/result.html", result.ToPage());
 
         await using var watched = await chromium.OpenAsync(new Uri(service.Listener.Pages!, "#job=1,3"));
         var page = watched.Page;
-        await CountsAsync(page.Locator(".result"), 2);
-        foreach (var card in await page.Locator(".result").AllAsync())
+        var frames = page.Locator(".result iframe");
+        await CountsAsync(frames, 2);
+        foreach (var frame in await frames.AllAsync())
         {
-            await SaysAsync(card.Locator(".warning"), "Warning: Few rows. [uncoded]");
-            await SaysAsync(card.Locator("table"), "termratiostage0.125<i>II</i>12.5");
-            await SaysAsync(card.Locator(".indented + [data-padding='00']"), "12.5");
-            await SaysAsync(card, "Three sites.");
-            Assert.Equal(100, await card.Locator("img").EvaluateAsync<int>("image => image.decode().then(() => image.naturalWidth)"));
+            var report = frame.ContentFrame.Locator("body");
+            await SaysAsync(report, "Warning: Few rows.");
+            await SaysAsync(report.Locator("table"), "termratio stage0.125 <i>II</i>12.5");
+            await CountsAsync(report.Locator("svg.figure"), 1);
+            await SaysAsync(report, "Three sites.");
+            int height = await report.EvaluateAsync<int>("body => body.parentElement.offsetHeight");
+            await Assertions.Expect(frame).ToHaveCSSAsync("height", $"{height + 1}px");
         }
 
-        await page.GetByText("LaTeX").ClickAsync();
-        await page.GetByLabel("Access token").FillAsync("analyst");
-        await page.Keyboard.PressAsync("Enter");
-        await SaysAsync(page.Locator("#account"), "alice");
-        var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("LaTeX").ClickAsync());
-        Assert.Equal(await File.ReadAllTextAsync(latex), await File.ReadAllTextAsync(await download.PathAsync()));
+        await CountsAsync(page.Locator(".diagnostic"), 0);
+        var download = await page.RunAndWaitForDownloadAsync(() => frames.Last.ContentFrame.GetByText("LaTeX").ClickAsync());
+        Assert.Equal(ResultLatex.Of(result, result.Shown[0]), await File.ReadAllTextAsync(await download.PathAsync()));
+    }
+
+    [BrowserFact]
+    public async Task Result_WithMarkupOfItsOwn_RunsNoScriptAndHasNoToken()
+    {
+        await using var service = await StoredService.StartAsync();
+        const string Body = "<details open ontoggle=\"this.textContent = 'ran'\"><summary>Model</summary></details>";
+        service.Folder.Write("jobs/0003/result.html", $"<body>{Body}</body>");
+
+        await using var watched = await chromium.OpenAsync(new Uri(service.Listener.Pages!, "#job=3"));
+        watched.Expected = "inline event handler";
+        var details = watched.Page.FrameLocator(".result iframe").Locator("details");
+
+        const string Toggle = "details => { details.dispatchEvent(new Event('toggle')); return `${details.textContent} ${origin}` }";
+        Assert.Equal("Model null", await details.EvaluateAsync<string>(Toggle));
     }
 
     [BrowserFact]

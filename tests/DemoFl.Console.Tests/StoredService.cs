@@ -57,7 +57,9 @@ internal sealed class StoredService : IJobDesk, IAsyncDisposable
         }
 
         folder.Write("jobs/0002/model.json", "{}");
-        folder.Write("jobs/0003/result.json", new TaskResult("Statistics", [result]).ToJson("statistics").ToJsonString());
+        var statistics = new TaskResult("Statistics", [result]);
+        folder.Write("jobs/0003/result.json", statistics.ToJson("statistics").ToJsonString());
+        folder.Write("jobs/0003/result.html", statistics.ToPage());
         var settings = RunningServer.Settings(folder.Path, service._key) with { HttpPort = 0, AdminToken = new(new string('t', 32)) };
         var reopened = JobStore.Open(folder.Path);
         service.Listener = await Listener.StartAsync(

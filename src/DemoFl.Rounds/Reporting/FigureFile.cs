@@ -18,9 +18,6 @@ internal static partial class FigureFile
     /// <summary>The <see cref="Name"/> with a prefix, for a run that has several figures.</summary>
     public static string NameOf(string prefix) => $"result-{prefix}figure.svg";
 
-    /// <summary>Whether a result file is a figure.</summary>
-    public static bool IsName(string name) => name.EndsWith("-figure.svg", StringComparison.Ordinal);
-
     /// <param name="figure">An svg element with a viewBox.</param>
     /// <exception cref="System.Xml.XmlException">The markup is not well-formed.</exception>
     public static string Of(string figure)

@@ -9,10 +9,6 @@ import { bytes, figure } from './words.js'
 /** Time for the browser to begin saving a file. */
 const SAVE = 60_000
 
-const INDENT = '  '
-const FIGURE = /^[<>=~ ]*-?(\d|Inf\b|$)/
-const PLAIN_NUMBER = /^[<>=~]*-?\d[\d,]*((?:\.\d+)?)$/
-
 const mayDownload = () => !lacksRole('analyst', 'administrator')
 
 /** Null is a value that is undefined or suppressed. */
@@ -26,71 +22,25 @@ export function table(label, columns, rows) {
   }))
 }
 
-/** A result's table as a journal sets it, by the rules of TableLayout.cs. Cells are text, or values where no text was stored. */
-function resultTable({ title, columns, rows }) {
-  const texts = rows.map(row => row.map(value => typeof value === 'number' ? figure(value) : value?.toString() ?? null))
-  const filled = columns.map((_, i) => texts.map(row => row[i]).filter(Boolean))
-  const isNumeric = filled.map((cells, i) => i > 0 && 2 * cells.filter(text => FIGURE.test(text)).length >= cells.length)
-  const decimalsOf = text => PLAIN_NUMBER.exec(text)?.[1].replace(/\d/g, '0')
-  const widest = filled.map(cells => cells.map(decimalsOf).reduce((most, next) => next?.length > most.length ? next : most, ''))
-  const cell = (text, i, scope) => {
-    const isIndented = i === 0 && text?.startsWith(INDENT)
-    const decimals = isNumeric[i] && scope !== 'col' ? decimalsOf(text) : undefined
-    return html(scope ? 'th' : 'td', {
-      scope,
-      class: isNumeric[i] ? 'number' : isIndented ? 'indented' : null,
-      'data-padding': decimals === undefined ? null : widest[i].slice(decimals.length),
-      text: isIndented ? text.slice(INDENT.length) : text ?? '–',
-    })
-  }
-  return scrolling(title, columns, texts, cell)
-}
-
 function diagnosticLine({ severity, text, code }) {
   const [style, label] = severity === 'note' ? ['about', 'Note:'] : ['warning', 'Warning:']
   return html('p', { class: `${style} diagnostic` }, html('strong', { text: label }), ` ${text} [${code}]`)
 }
 
-function resultCard({ job, files }, { title, tables, notes, diagnostics = [], figures }) {
-  const status = html('p', { class: 'about', role: 'status' })
-  const link = (text, name) => mayDownload() && files.some(file => file.name === name) ? [downloadButton(job, name, status, text)] : []
-
-  // As an image, a figure can neither run a script nor load anything.
-  const image = drawing => html('img', { src: `data:image/svg+xml,${encodeURIComponent(drawing)}`, alt: `Figure: ${title}` })
-  return set(card(title,
-    ...diagnostics.map(diagnosticLine),
-    ...figures.map(([name, drawing]) => html('figure', {}, image(drawing), ...link('Figure as SVG', name))),
-    ...tables.filter(t => t.rows.length > 0)
-      .flatMap(t => [html('h3', {}, t.title, ...link('LaTeX', `result-${t.name}.tex`)), resultTable(t)]),
-    ...notes.map(text => html('p', { class: 'about', text })),
-    status), { class: 'card result' })
-}
-
-/** A result, or else a plan's summary and then each of its questions with its own tables, figures and notes. */
-function sectionsOf({ result, figure: main, figures: further, diagnostics }) {
-  const figures = [...(main ? [['result-figure.svg', main]] : []), ...Object.entries(further)]
-  const tables = result.shown ?? result.tables
-  const questions = Object.entries(result.questions ?? {})
-  const names = questions.map(([name]) => name)
-  const figuresOf = question => figures.filter(([file]) => names.find(name => file.startsWith(`result-${name}-`)) === question)
-  const isOf = (name, table) => table.title.startsWith(`${name}: `)
-  const ofQuestion = ([name, answer]) => ({
-    title: `${name}: ${answer.title}`,
-    tables: tables.filter(table => isOf(name, table)).map(table => ({ ...table, title: table.title.slice(name.length + 2) })),
-    notes: answer.notes ?? [],
-    diagnostics: answer.diagnostics,
-    figures: figuresOf(name),
+/** Shows result.html as the report's own renderer wrote it. ReportFrame.cs has the other side, which answers with its height. */
+function reportCard(page) {
+  const frame = html('iframe', { src: 'console/report.html', title: 'Result' })
+  frame.addEventListener('load', () => {
+    const { port1, port2 } = new MessageChannel()
+    port1.onmessage = ({ data }) => { frame.style.height = `${data + 1}px` }
+    frame.contentWindow.postMessage(page, '*', [port2])
   })
-  const own = tables.filter(table => !names.some(name => isOf(name, table)))
-  const summary = { title: result.title, tables: own, notes: result.notes, diagnostics, figures: figuresOf(undefined) }
-  return [summary, ...questions.map(ofQuestion)]
+  return html('section', { class: 'card result' }, frame)
 }
 
-export function resultCards(detail) {
-  const { job, result, plot, diagnostics, methods } = detail
-  const cards = result ? sectionsOf(detail).map(section => resultCard(detail, section)) : []
-  if (methods.length > 0) cards.push(card('Methods', ...methods.map(text => html('p', { text }))))
-  if (!result && diagnostics.length > 0) cards.push(card('Warnings and notes', ...diagnostics.map(diagnosticLine)))
+export function resultCards({ job, page, plot, diagnostics }) {
+  const cards = diagnostics.length > 0 ? [card('Warnings and notes', ...diagnostics.map(diagnosticLine))] : []
+  if (page) cards.push(reportCard(page))
   if (plot && job.task === 'training') {
     // An evaluation mixes shares and counts, which have no common scale.
     cards.push(card(plot.title, table(plot.title, ['metric', 'value'], plot.bars.map(bar => [bar.label, bar.value]))))

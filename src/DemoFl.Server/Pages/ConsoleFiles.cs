@@ -14,10 +14,11 @@ internal static class ConsoleFiles
     public const string Drawing = "/console/drawing.svg";
 
     /// <summary>Whether there is a file of this path.</summary>
-    public static bool Has(string path) => Files.Has(path);
+    public static bool Has(string path) => path == ReportFrame.Path || Files.Has(path);
 
     /// <summary>Answers with a file.</summary>
-    public static Task WriteAsync(HttpContext http, string path) => Files.WriteAsync(http, path);
+    public static Task WriteAsync(HttpContext http, string path) =>
+        path == ReportFrame.Path ? ReportFrame.WriteAsync(http) : Files.WriteAsync(http, path);
 
     /// <summary>Responds with the given content, served like a file at this path.</summary>
     public static Task WriteAsync(HttpContext http, string path, byte[] content) => PageFiles.WriteAsync(http, path, content);

@@ -1,9 +1,7 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
@@ -14,7 +12,7 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
-internal sealed partial class JobDetails
+internal sealed class JobDetails
 {
     public const string ResultFile = "result.json";
     private const string PageFile = "result.html";
@@ -23,7 +21,7 @@ internal sealed partial class JobDetails
     private readonly ConditionalWeakTable<JobEntry, CachedSummary> _summaries = [];
 
     /// <summary>Whether a job's page is read from this file.</summary>
-    public static bool IsSource(string name) => name is RunReport.FileName or ResultFile or PageFile || FigureFile.IsName(name);
+    public static bool IsSource(string name) => name is RunReport.FileName or ResultFile or PageFile;
 
     public JobSummary SummaryOf(JobsView jobs, JobEntry job)
     {
@@ -45,7 +43,7 @@ internal sealed partial class JobDetails
         var result = ResultOf(jobs, job);
         var curves = JobCurves.Of(report.Content ?? new RunReport());
         var files = FilesOf(jobs, job);
-        var figure = FigureOf(jobs, job, result.Content as JsonObject);
+        var page = Read(jobs, job, PageFile, Encoding.UTF8.GetString);
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         var summary = Summarise(jobs, job, curves) with { Actions = JobOperations.OfferedTo(caller, job, jobs.Store) };
         var row = jobs.RowOf(job);
@@ -53,30 +51,18 @@ internal sealed partial class JobDetails
         string[] defaultKeys = [.. defaults.Select(setting => setting.Key)];
         var plot = report.Content?.Rounds.LastOrDefault(round => round.Plot is not null)?.Plot;
         JobFileRow[] fileRows = [.. files.Select(FileRow)];
-        var diagnostics = DiagnosticJson.ListIn(result.Content).Concat(report.Content?.Diagnostics ?? []);
-        string? problem = report.Problem ?? result.Problem ?? figure.Problem;
+        Diagnostic[] ofResult = [.. DiagnosticJson.ListIn(result.Content).WithoutRepeats()];
+        var diagnostics = ofResult.Concat(report.Content?.Diagnostics ?? []).WithoutRepeats();
+        Diagnostic[] beyondPage = [.. diagnostics.Skip(page.Content is null ? 0 : ofResult.Length)];
+        string? problem = report.Problem ?? result.Problem ?? page.Problem;
         if (problem is null && missing is not null)
         {
             problem = $"{missing.Name} is missing on this server.";
         }
 
-        return new JobDetail(
-            row,
-            summary,
-            job.Settings,
-            defaultKeys,
-            curves,
-            plot,
-            result.Content,
-            figure.Content,
-            fileRows,
-            [.. diagnostics.WithoutRepeats()],
-            problem
-        )
+        return new JobDetail(row, summary, job.Settings, defaultKeys, curves, plot, page.Content, fileRows, beyondPage, problem)
         {
             Sites = job.HasModel ? report.Content?.Sites : SitesOfQuery(job, folder, result.Content),
-            Figures = FurtherFigures(jobs, job, files),
-            Methods = result.Content is null ? [] : [.. MethodsOf(jobs, job, report.Content)],
         };
 
         JobFileRow FileRow(JobFileInfo file) => new(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file));
@@ -94,38 +80,6 @@ internal sealed partial class JobDetails
         }
 
         return [.. files, JobFolder.Describe(folder, $"{RunFiles.Checkpoints}/{Path.GetFileName(path)}")];
-    }
-
-    /// <summary>Only a result's page stores the paragraph on its methods.</summary>
-    private static IEnumerable<string> MethodsOf(JobsView jobs, JobEntry job, RunReport? report)
-    {
-        string page = Read(jobs, job, PageFile, Encoding.UTF8.GetString).Content ?? "";
-        if (MethodsParagraph().Match(page) is { Success: true } methods)
-        {
-            yield return WebUtility.HtmlDecode(methods.Groups["text"].Value);
-        }
-
-        if (report?.Guarantee is { } guarantee)
-        {
-            yield return $"{guarantee.Privacy} {guarantee.Recovery}";
-        }
-    }
-
-    [GeneratedRegex(@"<strong>Methods\.</strong> (?<text>[^<]*)")]
-    private static partial Regex MethodsParagraph();
-
-    private static Dictionary<string, string> FurtherFigures(JobsView jobs, JobEntry job, IEnumerable<JobFileInfo> files)
-    {
-        Dictionary<string, string> figures = [];
-        foreach (string name in files.Select(file => file.Name).Where(name => FigureFile.IsName(name) && name != FigureFile.Name))
-        {
-            if (Read(jobs, job, name, Encoding.UTF8.GetString).Content is { } figure)
-            {
-                figures[name] = figure;
-            }
-        }
-
-        return figures;
     }
 
     /// <summary>A query that was stopped or has failed has no result, and its sites are only in its journal.</summary>
@@ -146,23 +100,6 @@ internal sealed partial class JobDetails
             // The rest of the page does not depend on them.
             return null;
         }
-    }
-
-    /// <summary>A stored result may have its figure and shown tables only in its page. Those tables are added to the result.</summary>
-    private static (string? Content, string? Problem) FigureOf(JobsView jobs, JobEntry job, JsonObject? result)
-    {
-        if (result is null || result.ContainsKey(TaskResult.ShownField))
-        {
-            return Read(jobs, job, FigureFile.Name, Encoding.UTF8.GetString);
-        }
-
-        var (earlier, problem) = Read(jobs, job, PageFile, bytes => StoredResultPage.Read(Encoding.UTF8.GetString(bytes)));
-        if (earlier is not null)
-        {
-            result[TaskResult.ShownField] = earlier.ShownToJson();
-        }
-
-        return (earlier is { Figure: not "" } ? FigureFile.Of(earlier.Figure) : null, problem);
     }
 
     private static JobSummary Summarise(JobsView jobs, JobEntry job, IReadOnlyList<JobCurve> curves)

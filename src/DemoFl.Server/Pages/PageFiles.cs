@@ -10,7 +10,7 @@ internal sealed class PageFiles
     /// <summary>Nothing from anywhere else, nothing written into the page as code, nobody's frame.</summary>
     private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'; "
-        + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+        + "frame-src 'self'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
     private static readonly FrozenDictionary<string, string> Types = new Dictionary<string, string>(StringComparer.Ordinal)
     {
@@ -34,10 +34,10 @@ internal sealed class PageFiles
     public Task WriteAsync(HttpContext http, string path) => WriteAsync(http, path, _files[path]);
 
     /// <summary>Answers with what a file of this path would have.</summary>
-    public static Task WriteAsync(HttpContext http, string path, byte[] content)
+    public static Task WriteAsync(HttpContext http, string path, byte[] content, string policy = ContentSecurityPolicy)
     {
         var headers = http.Response.Headers;
-        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (ContentSecurityPolicy, "nosniff", "no-cache");
+        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (policy, "nosniff", "no-cache");
         (headers["Referrer-Policy"], headers["Cross-Origin-Resource-Policy"]) = ("no-referrer", "same-origin");
         (http.Response.ContentType, http.Response.ContentLength) = (Types[Path.GetExtension(path)], content.Length);
         return HttpMethods.IsHead(http.Request.Method) ? Task.CompletedTask : http.Response.Body.WriteAsync(content).AsTask();

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
@@ -50,7 +49,10 @@ internal sealed record JobSummary(uint Number, string Author, string Purpose, st
     public IReadOnlyList<string> Actions { get; init; } = [];
 }
 
-/// <summary>A job's page. <paramref name="Problem"/> names a file that could not be read.</summary>
+/// <summary>
+/// A job's page. <paramref name="Page"/> is a query's result.html, <paramref name="Diagnostics"/> are those that it lacks, and
+/// <paramref name="Problem"/> names a file that could not be read.
+/// </summary>
 internal sealed record JobDetail(
     JobRow Job,
     JobSummary Summary,
@@ -58,8 +60,7 @@ internal sealed record JobDetail(
     IReadOnlyList<string> Defaults,
     IReadOnlyList<JobCurve> Curves,
     PlotRow? Plot,
-    JsonNode? Result,
-    string? Figure,
+    string? Page,
     IReadOnlyList<JobFileRow> Files,
     IReadOnlyList<Diagnostic> Diagnostics,
     string? Problem
@@ -67,12 +68,6 @@ internal sealed record JobDetail(
 {
     /// <summary>The sites in the job's sums, and the other members; null if they are not known.</summary>
     public ModelSites? Sites { get; init; }
-
-    /// <summary>The result's other figures, such as those of a plan's questions, by the names of their files.</summary>
-    public IReadOnlyDictionary<string, string> Figures { get; init; } = new Dictionary<string, string>();
-
-    /// <summary>The paragraphs that a result's report has and result.json lacks: its methods, and who could read a site's answer.</summary>
-    public IReadOnlyList<string> Methods { get; init; } = [];
 }
 
 /// <summary>A file for download, with its size in bytes.</summary>
