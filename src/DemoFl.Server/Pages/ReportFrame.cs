@@ -17,7 +17,11 @@ internal static class ReportFrame
           if (source !== parent) return
           document.documentElement.innerHTML = data
           document.body.style.cssText = 'margin: 0; padding: 0'
-          new ResizeObserver(() => port.postMessage(document.documentElement.offsetHeight)).observe(document.documentElement)
+          const sendHeight = () => port.postMessage(document.documentElement.offsetHeight)
+          new ResizeObserver(sendHeight).observe(document.documentElement)
+
+          // A browser calls no observer of a frame that is out of view.
+          sendHeight()
         })
         """;
 
