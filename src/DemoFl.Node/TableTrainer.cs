@@ -104,9 +104,11 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
     {
         var table = Loaded;
         table.Sites?.AdmitTraining(spec, table.TrainsWithAll);
-        if (table.Sites?.LacksSites(spec) == true)
+
+        // The round that loses a group already reveals the others' sum, so its owners must decide before any is lost.
+        if (spec.HasGroups || !spec.HasFixedParties)
         {
-            table.Rare?.NoteLostSites();
+            table.Rare?.NotePartialRounds();
         }
 
         table.Rare?.Require(spec.Details?.ClassPersons ?? default, spec.Participants.Length, parameters.Span[..table.LayerLength]);
@@ -146,7 +148,7 @@ internal sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, 
         }
 
         var source = log.ForJob(Source()) with { IsAudited = level == ProtectionLevel.Audited };
-        return RarePersons.OfTraining(source, task, rows, MinRows, job.SamplesParties);
+        return RarePersons.OfTraining(source, task, rows, MinRows);
     }
 
     /// <summary>Reads the rows. For a job without noise, the disclosure log must admit its reading of the columns.</summary>

@@ -67,19 +67,15 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
-    public async Task RareClass_ItsOtherPersonsAreLostWithTheirGroup_WaitsFromThenOn()
+    public async Task RareClass_ItsOtherPersonsCanBeLostWithTheirGroup_WaitsBeforeAnyIsLost()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 2, sites: 6);
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 0, sites: 6);
         sites.Write("east", [.. Enumerable.Range(0, 200).Select(row => sites.Row(died: row % 2 == 0))]);
-        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=100000", "evaluate=false");
-        int rounds = 0;
-        _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref rounds, PartiesSummedIn(line) is null ? 0 : 1));
-        await StandingFederation.PollAsync(() => !sites.Decide() || rounds > 3);
-        Assert.Empty(sites.Findings);
+        sites.Write("north", [.. Enumerable.Range(0, 200).Select(row => sites.Row(died: row < 7))]);
 
-        await NodeControlCommands.Pause().RunAsync("--state", sites.Service.Folder["east"]);
+        Assert.NotNull(await sites.TrainAsync("died", "solver=sgd", "rounds=2", "on-party-lost=wait"));
+        Assert.Null(await sites.TrainAsync("died", "solver=sgd", "rounds=2"));
 
-        await StandingFederation.PollAsync(() => !sites.Decide());
         Assert.Contains("'yes' in 'died', and the other sites of a round may have none", sites.Findings[0].Text, StringComparison.Ordinal);
     }
 

@@ -29,6 +29,14 @@ public sealed class RarePersonsTests : FolderTests
     [InlineData(3, false)]
     public void Require_WithoutACensus_AsksForOneOrTwoPersons(int own, bool asks) => Assert.Equal(asks, Asks(Cases(own), null, default));
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(3, true)]
+    [InlineData(9, true)]
+    [InlineData(10, false)]
+    public void Require_ARoundMayLackSites_TheTotalsClearNoSmallClass(int own, bool asks) =>
+        Assert.Equal(asks, Asks(Cases(own), persons: null, TargetCensus.Rounded([1000, 200]), isPartial: true));
+
     [Fact]
     public void Require_OnePersonWithManyRows_CountsOnce()
     {
@@ -101,9 +109,14 @@ public sealed class RarePersonsTests : FolderTests
         return sites.Any(site => DominantPerson.Find(site, persons: null)!.Dominates(sites.Length, stdDev));
     }
 
-    private bool Asks(float[] targets, Persons? persons, ValueList<int> totals)
+    private bool Asks(float[] targets, Persons? persons, ValueList<int> totals, bool isPartial = false)
     {
         var rare = new RarePersons(Source, Task, targets, persons, minRows: 10);
+        if (isPartial)
+        {
+            rare.NotePartialRounds();
+        }
+
         try
         {
             rare.Require(totals, parties: 3, layer: []);

@@ -15,9 +15,6 @@ internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns,
     private RunId? _admitted;
     private RoundOrder? _refused;
 
-    /// <summary>The sites of this site's first round in a run; null until they are read from the log.</summary>
-    private (RunId Run, string[] Sites)? _first;
-
     /// <summary>Admits an attempt at the preparation. A denial ends the run: without this site, the others would be asked again.</summary>
     /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
     public void AdmitPreparation(RoundOrder order)
@@ -55,24 +52,11 @@ internal sealed class FitSites(Func<OwnerTableSource> dataset, string[] columns,
         Admit(order, isEvaluation: true);
     }
 
-    /// <summary>Whether an admitted round lacks a site with which this one has begun the run, even before a restart.</summary>
-    public bool LacksSites(RoundOrder order)
-    {
-        if (_first?.Run != order.Run)
-        {
-            var attempts = LoggedFit.Read(dataset().Book).Where(fit => fit is { IsAttempt: true, IsEvaluation: false });
-            _first = (order.Run, attempts.LastOrDefault(fit => fit.Run == $"{order.Run}")?.Sites ?? []);
-        }
-
-        return _first.Value.Sites.Except(QueryLevels.PartiesOf(order)).Any();
-    }
-
     private bool HasBegun(string run) => LoggedFit.Read(dataset().Book).Exists(fit => fit.Run == run && fit.IsAttempt);
 
     private void AdmitFirstRound(RoundOrder order)
     {
         _refused = order;
-        _first = null;
         Admit(order, isEvaluation: false);
         _admitted = order.Run;
         _refused = null;

@@ -35,16 +35,15 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
     public bool HasPartialRounds { get; private set; }
 
     /// <summary>The check for a model with a weight for each input.</summary>
-    public static RarePersons OfTraining(OwnerTableSource source, TableTask task, TrainTest rows, int minRows, bool isSampled) =>
+    public static RarePersons OfTraining(OwnerTableSource source, TableTask task, TrainTest rows, int minRows) =>
         new(source, task, TargetCensus.TargetsOf(rows.Train), rows.Train.Persons, minRows)
         {
             Inputs = rows.Train,
-            HasPartialRounds = isSampled,
             HeldOut = TargetCensus.TargetsOf(rows.Test),
         };
 
-    /// <summary>Notes that the run goes on without sites whose persons the totals have counted.</summary>
-    public void NoteLostSites()
+    /// <summary>Notes that a round's sum may lack sites whose persons the totals have counted.</summary>
+    public void NotePartialRounds()
     {
         if (!HasPartialRounds)
         {
@@ -87,7 +86,7 @@ internal sealed class RarePersons(OwnerTableSource source, TableTask task, float
         foreach (var (cell, count) in own.Index())
         {
             bool isRareInTotal = pooled?[cell] < minRows;
-            bool isRare = isRareInTotal || ((pooled is null || HasPartialRounds) && count + heldOut[cell] <= MostUncounted);
+            bool isRare = pooled is null ? count + heldOut[cell] <= MostUncounted : isRareInTotal || HasPartialRounds;
             if (count == 0 || count >= minRows || !isRare || (task.Objective.IsRegression && cell != TargetCensus.NonZero))
             {
                 continue;
