@@ -84,6 +84,7 @@ internal sealed class DisclosurePreview
             .. _questions.SelectMany(question =>
                 new ExpressionFindings(question.Name, question.Study, _table).Find(RowsOf(question.Study).Used)
             ),
+            .. Failures(),
             .. CloseCohorts(),
             .. _questions.SelectMany(question => CurveFindings.Of(question.Name, question.Study, _table, _source)),
             .. _questions.SelectMany(question => AbsentSite.FindingsOf(question.Name, question.Study, RowsOf(question.Study))),
@@ -114,6 +115,12 @@ internal sealed class DisclosurePreview
 
     private DisclosureFinding[] LinearAfter(WeightLog log, QuestionWeights[] earlier) =>
         new LinearFindings(log, earlier, Asked, _table, _cancellation) { NamesPairs = _source.Project is not null }.Find(MinRows);
+
+    /// <summary>Outside a project, the owner decides on every filter and computed column.</summary>
+    private IEnumerable<DisclosureFinding> Failures() =>
+        _source.Project is { Terms.Where: var cohort }
+            ? _questions.SelectMany(question => new FailureFindings(question.Name, question.Study, _table, cohort).Find())
+            : [];
 
     private IEnumerable<DisclosureFinding> CloseCohorts()
     {

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -322,12 +323,13 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
     }
 
-    private void RequireOwnEstimates()
+    /// <summary>Returns if the approval covers a finding that a round has shown.</summary>
+    private void RequireApprovalOf(string finding, Func<PlanReview, Ask?> withFinding)
     {
-        var request = Offer.NeedsApproval ? new PlanReview(Offer, source(), CancellationToken.None).WithOwnEstimates() : null;
+        var request = Offer.NeedsApproval ? withFinding(new PlanReview(Offer, source(), CancellationToken.None)) : null;
         if (request is not null && source().Consent.AskAgain(request) is not null)
         {
-            throw new UnapprovedException($"few sites inform an estimate, which the approval did not mention; {request.HowToApprove}");
+            throw new UnapprovedException($"{finding}, which the approval did not mention; {request.HowToApprove}");
         }
     }
 
@@ -340,7 +342,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             {
                 IsForPlan = true,
                 Runner = Runner,
-                RequireOwnEstimates = RequireOwnEstimates,
+                RequireOwnEstimates = () => RequireApprovalOf("few sites inform an estimate", review => review.WithOwnEstimates()),
+                RequireFewSites = covers =>
+                    RequireApprovalOf("few sites have a group or a column", review => review.WithFewSites(planned, covers)),
                 MayCountFlows = () => !Offer.NeedsApproval || DisclosureKeys.MentionsFlows(source().Consent.ApprovedOf(Offer.Request)),
             },
             UncheckedVersion: null

@@ -128,6 +128,24 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     public Ask? WithOwnEstimates() =>
         Known is { } known ? WithNewDisclosures(known, TableVersion.Of(offer, source, cancellation), ofOwnEstimates: true) : null;
 
+    /// <summary>
+    /// The request again if a project's owner was not told that a question's figures may be the site's own; otherwise null. Outside a
+    /// project she has decided on every question.
+    /// </summary>
+    public Ask? WithFewSites(PlannedQuestion planned, string[] covers)
+    {
+        if (_plan.Project is null || Known is not { } decision)
+        {
+            return null;
+        }
+
+        var finding = PlanWords.FewSites(_plan, planned, covers);
+        var evaluation = Evaluate(offer, TableVersion.Of(offer, source, cancellation));
+        var ofGroups = evaluation.Findings.Where(found => found.Kind == FindingKind.OwnGroup);
+        bool isTold = ofGroups.Any(found => found.Sources.SequenceEqual(finding.Sources));
+        return isTold ? null : WithAdded(decision, evaluation, Untold([finding], decision.Ask), ProjectFindings.Reach);
+    }
+
     private Ask? WithNewDisclosures(Decision decision, TableVersion version, bool ofOwnEstimates = false)
     {
         var known = decision.Ask;
@@ -148,13 +166,25 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             relevant = Array.FindAll(relevant, found => found.Kind != FindingKind.ChangedSites);
         }
 
-        var added = Untold(relevant, known);
+        return WithAdded(
+            decision,
+            evaluation,
+            Untold(relevant, known),
+            ofOwnEstimates ? "Too few sites inform one of its estimates." : null
+        );
+    }
+
+    /// <summary>The request with further findings, and with a remark unless their cause is another answer; null if there are none.</summary>
+    private Ask? WithAdded(Decision decision, PlanEvaluation evaluation, DisclosureFinding[] added, string? remark)
+    {
+        var known = decision.Ask;
         if (FindingWords.Worst(added) is not { } worst)
         {
             return null;
         }
 
-        var summary = known.Summary ?? new RequestSummary(FindingWords.Worst(evaluation.Findings)!, evaluation.Persons, evaluation.Columns);
+        var summary = known.Summary
+            ?? new RequestSummary(FindingWords.Worst(evaluation.Findings) ?? worst, evaluation.Persons, evaluation.Columns);
         bool isWorse = worst.Risk == Risk.High || summary.Worst.Risk is Risk.Low or Risk.Medium;
         var lines = StoredPlanDetails.With(known, added);
         string[] covers = _project.CoversOf(added);
@@ -165,7 +195,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             {
                 Worst = isWorse ? worst : summary.Worst,
                 Answers = _plan.MaySettle ? Recipients() : summary.Answers,
-                Also = ofOwnEstimates ? "Too few sites inform one of its estimates." : CauseOfNewFindings(known.Noun, added, covers),
+                Also = remark ?? CauseOfNewFindings(known.Noun, added, covers),
             },
             Details = [.. lines.Select(TextTable.Printable)],
             Disclosures = [.. known.Disclosures ?? [], .. DisclosureFinding.KeysOf(added), .. covers],
@@ -283,7 +313,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                 PlanWords.Results(offer.Own)
             ),
             _plan.Project is null
-                ? "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval."
+                ? "Every site of the plan receives the sums of all questions, and can compute your part if no third site has a group or a "
+                    + "column. Any analyst can run it again until you revoke your approval."
                 : "Every site that takes part receives the sums. The project's analysts can ask again until you revoke your approval.",
         ];
 

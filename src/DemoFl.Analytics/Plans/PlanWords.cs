@@ -82,6 +82,14 @@ internal static class PlanWords
             Covers = ImputationOf(analysis, planned.Sites),
         };
 
+    /// <summary>The finding that a question has <see cref="SparseSets"/>. One approval covers it and an own estimate.</summary>
+    public static DisclosureFinding FewSites(StudyPlan plan, PlannedQuestion planned, string[] covers) =>
+        new(FindingKind.FewSites, [$"'{planned.Name}'"], [])
+        {
+            Key = DisclosureKeys.OwnEstimate(planned.Name),
+            Covers = ImputationOf(Analysis.Of(plan.QuestionOf(planned)), planned.Sites) is [_] imputed ? imputed : covers,
+        };
+
     /// <summary>The key of a question's imputations, so that one approval covers the later questions that use them.</summary>
     private static string[] ImputationOf(Analysis analysis, string[] sites)
     {

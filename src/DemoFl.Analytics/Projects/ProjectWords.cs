@@ -114,8 +114,6 @@ internal static class ProjectWords
             "The analyst's name is the server's word, so the server's operator could also act within this project.",
             "Whether a question waits for you depends on your rows. It can tell the analyst that one or a few of your persons meet its "
                 + "conditions. Each such question counts towards the limit, and you see it as a request.",
-            "A question fails without a request if your values do not suit it, such as a negative count. A series of such questions can "
-                + "tell the analyst the smallest or largest value of a column at your site. Each counts, and your node warns you.",
             "Your policy still applies. Restoring a backup of the table's folder also restores the counts and your decisions; other "
                 + "nodes notice the older counts, but not an older decision.",
         ];
@@ -175,7 +173,6 @@ internal static class ProjectWords
                     + "who knows one of those can find them. To be asked first, narrow the project to exact-curves=false."
                 : "Survival curves whose steps pool at least min-rows events. The server sees each time in order to pool them, and the "
                     + "median of a large group is one person's time. Two curves together can count a few persons in one step's interval.";
-            yield return "Figures of a subgroup or a column that only you and one other site have. That site can then compute yours.";
         }
 
         if (scope.Work.Contains(ProjectWork.Studies) && scope.Risk == Risk.Low)
@@ -188,8 +185,9 @@ internal static class ProjectWords
         {
             yield return "Findings of medium risk, which are logged: persons set apart by a missing, rare or extreme value, or by a rare "
                 + "combination of values; groups or conditions that differ by two or more persons; counts of a filter's conditions that "
-                + "set a person apart; random intercepts for groups of a unique size; single events in a survival curve; estimates that "
-                + "may be your site's own; and computed columns or supplied models that your node cannot fully test.";
+                + "set a person apart; random intercepts for groups of a unique size; single events in a survival curve; figures that "
+                + "may be your site's own; questions that one person's value can make fail; and computed columns or supplied models that "
+                + "your node cannot fully test.";
             yield return "If the other sites have no similar person, an analyst who knows what sets one apart can compute that person's "
                 + "exact values, even from one ordinary model or two tables. With a computed column or a model that is designed for it, "
                 + "the analyst can choose the person. To be asked first, narrow the project to risk=low.";

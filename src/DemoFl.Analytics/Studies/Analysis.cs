@@ -63,6 +63,23 @@ internal abstract class Analysis
     /// <summary>The events, or the outcome if it is binary. Of survival times, the first is 0 in the censored rows.</summary>
     public virtual IEnumerable<RowExpression> Events => Survival is { } times ? [times.Event] : [];
 
+    /// <summary>All rules on single values for which a site can refuse the question, apart from those of an imputation.</summary>
+    public virtual IEnumerable<ValueRule> ValueRules
+    {
+        get
+        {
+            var computed = Variables.Where(variable => variable is { Column: null, HasLevels: false });
+            List<ValueRule> rules = [.. computed.Select(ValueRule.Summable), .. RowFactors.Select(ValueRule.NonNegative)];
+            if (Survival is { Time: var time, Event: var happened })
+            {
+                rules.Add(Question.PhTest == "log" ? ValueRule.Positive(time) : ValueRule.NonNegative(time));
+                rules.AddRange(CompetingRisks.EventsOf(this).Prepend(happened).Select(ValueRule.Binary));
+            }
+
+            return rules;
+        }
+    }
+
     /// <summary>Weights and offsets. They can single out a row even if they are plain columns.</summary>
     public virtual IEnumerable<RowExpression> Multipliers => [];
 

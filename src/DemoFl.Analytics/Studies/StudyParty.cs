@@ -33,6 +33,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     /// <summary>Throws unless the plan's approval has told the owner that an estimate may be the site's own.</summary>
     public Action? RequireOwnEstimates { get; init; }
 
+    /// <summary>Throws unless the owner accepts the figures with these keys, to which too few other sites contribute.</summary>
+    public Action<string[]>? RequireFewSites { get; init; }
+
     /// <summary>Whether the plan's approval has told the owner of cohort flows; null outside a plan.</summary>
     public Func<bool>? MayCountFlows { get; init; }
 
@@ -179,6 +182,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         if (round.ShowsOwnEstimate)
         {
             RequireOwnEstimates?.Invoke();
+        }
+
+        if (round.SparseFigures?.Invoke(rows) is [_, ..] covers)
+        {
+            RequireFewSites?.Invoke(covers);
         }
 
         if (round.WithoutConsent is { } withheld && MayCountFlows?.Invoke() == false)

@@ -138,21 +138,23 @@ public sealed class DifferencingTests : InMemoryFolderTests
         await project.AskAsync($"table-one | columns=y | {selection}");
         await project.AskAsync($"table-one | columns=job | {selection}");
 
-        var (site, request) = Assert.Single(project.Approved);
-        Assert.Equal(1, site);
+        var (_, request) = Assert.Single(project.Approved, approved => approved.Site == 1);
         Assert.Contains("has none of your rows", request.Summary!.Worst.Text, StringComparison.Ordinal);
+
+        // Each of the two others can compute the other's figures of each column.
+        Assert.Equal([0, 0, 1, 2, 2], project.Approved.Select(approved => approved.Site).Order());
     }
 
     /// <summary>The missing values of each group are that site's own patients.</summary>
     [Fact]
-    public async Task TableOne_InAProjectAColumnThatOneSiteLacks_AsksItsOwnerOnce()
+    public async Task TableOne_InAProjectAColumnThatOneOfThreeSitesLacks_AsksEachOwnerOnce()
     {
         var project = ProjectOn(WithoutAgesAtOne(3));
 
         await project.AskAsync("table-one | columns=age,y | by=sex");
         await project.AskAsync("table-one | columns=age,job");
 
-        Assert.Equal(1, Assert.Single(project.Approved).Site);
+        Assert.Equal([0, 1, 2], project.Approved.Select(approved => approved.Site).Order());
     }
 
     [Fact]

@@ -34,6 +34,9 @@ internal enum FindingKind
     DoubtfulReading,
     FittedModel,
     CombinedColumns,
+
+    /// <summary>A question of a project could fail because of one person's value.</summary>
+    MayFail,
     SiteTotals,
 
     /// <summary>A question reads a column that the site lacks, or filters out all its rows by one in which they are alike.</summary>
@@ -55,6 +58,9 @@ internal enum FindingKind
 
     /// <summary>A comparison within sites, to which the other sites may add nothing.</summary>
     OwnEstimate,
+
+    /// <summary>Fewer than k sites have rows in a question's cohort or one of its groups, or have one of its columns.</summary>
+    FewSites,
 }
 
 /// <summary>Something that questions would reveal about an owner's rows.</summary>

@@ -36,6 +36,10 @@ internal static class DisclosureKeys
     public static string Total(int[] rows, string column, ulong digest) =>
         $"The total of {column} ({digest:x}) over the rows {string.Join(',', rows.Order())}.";
 
+    /// <summary>Figures of exactly these rows, to which too few other sites add.</summary>
+    public static string OwnFigures(int[] rows, string column, ulong digest) =>
+        $"Your site's figures of {column} ({digest:x}) over the rows {Ask.IdOf(string.Join(',', rows.Order()))}.";
+
     /// <summary>
     /// A person whom the counts of any filters set apart among this many. Each further filter lowers that number a little, so only its
     /// power of two counts.

@@ -145,6 +145,18 @@ internal static class FindingWords
                     + "value in a total.",
                 "Approve if you recognise the formula below. Otherwise deny, and ask what it means."
             ),
+            FindingKind.MayFail => new(
+                Risk.Medium,
+                $"The question fails if one person's {columns} does not suit it. A series of such questions can find that person's value, "
+                    + "such as your site's smallest.",
+                "Approve if the purpose explains the formula and the filter. Deny a series in which only a number changes."
+            ),
+            FindingKind.FewSites => new(
+                Risk.Medium,
+                "Too few other sites have this question's subgroup, or one of its groups or columns. One of them may be able to compute "
+                    + "your site's own figures from the totals.",
+                "Approve if your site's own figures may be known. Otherwise deny, and ask for broader groups."
+            ),
             FindingKind.SiteTotals => new(
                 Risk.Medium,
                 "Two questions differ by your site alone, so all recipients can work out your site's own totals.",

@@ -4,7 +4,8 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>
 /// The round that counts a cohort, in three words: its rows, the rows with missing values, and the sites with rows. A further word for each
-/// of <see cref="Analysis.Described"/> counts the sites with values, and the coordinator stores the indices of those with only one.
+/// of <see cref="Analysis.Described"/> counts the sites with values, and the coordinator stores the indices of those with only one. In a
+/// plan, the words of <see cref="SparseSets"/> follow.
 /// </summary>
 internal static class RowCountRound
 {
@@ -23,7 +24,7 @@ internal static class RowCountRound
             Redact = Stored,
             FewestStored = CohortWords,
         };
-        double[] sums = await study.Sums.AskAsync(round);
+        double[] sums = await (study.State.Question.IsApproved ? AskWithConsentAsync(study, round) : study.Sums.AskAsync(round));
         long shared = (long)sums[2];
         return study.Counts with
         {
@@ -49,5 +50,29 @@ internal static class RowCountRound
             var atOneSite = Enumerable.Range(0, described.Length).Where(column => counts[CohortWords + column] == 1);
             return [counts[0], counts[1], shared, .. atOneSite];
         }
+    }
+
+    /// <summary>
+    /// If too few sites have some set of rows, the coordinator stores zeros for the counts, and then the indices of those sets. The round
+    /// is repeated with the consent of the owners who have such rows. No cohort that reaches this round is empty, so a zero is no count.
+    /// </summary>
+    private static async Task<double[]> AskWithConsentAsync(Study study, StudyRound.Counts round)
+    {
+        var sets = new SparseSets(study);
+        var screened = round with
+        {
+            Values = round.Values + sets.Words,
+            Count = rows => round.Count(rows).Concat(sets.Count(rows)),
+            Redact = counts =>
+                sets.FoundIn(counts[round.Values..]) is [_, ..] found ? [.. new long[CohortWords], .. found] : round.Redact(counts),
+        };
+        double[] sums = await study.Sums.AskAsync(screened);
+        if (sums[0] != 0 || sums.Length == CohortWords)
+        {
+            return sums;
+        }
+
+        double[] sparse = sums[CohortWords..];
+        return await study.Sums.AskAsync(round with { SparseFigures = rows => sets.CoversOf(rows, sparse) });
     }
 }

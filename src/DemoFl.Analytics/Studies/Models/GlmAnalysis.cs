@@ -82,6 +82,16 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Events => _family == RegressionFamily.Binomial && _trials is null ? [_outcome] : [];
 
+    public override IEnumerable<ValueRule> ValueRules =>
+        _family switch
+        {
+            _ when _trials is not null => [.. base.ValueRules, .. TrialCounts.Select(ValueRule.Count)],
+            _ when AllowsProportions => [.. base.ValueRules, ValueRule.Proportion(_outcome)],
+            RegressionFamily.Binomial => [.. base.ValueRules, ValueRule.Binary(_outcome)],
+            RegressionFamily.Poisson => [.. base.ValueRules, ValueRule.NonNegative(_outcome)],
+            _ => base.ValueRules,
+        };
+
     public override SiteStrata? Strata => Formula.Groups.Strata ?? AddedStrata;
 
     /// <summary>

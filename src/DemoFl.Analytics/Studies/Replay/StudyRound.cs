@@ -24,6 +24,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>For a round of zeros in a plan: whether the sums that follow are those of fewer than k sites.</summary>
     public bool ShowsOwnEstimate { get; init; }
 
+    /// <summary>For a round in a plan: the keys of a site's figures in the question's <see cref="SparseSets"/>. Otherwise null.</summary>
+    public Func<StudyRows, string[]>? SparseFigures { get; init; }
+
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
     public Func<StudyRows, Diagnostic?>? OwnFinding { get; init; }
 

@@ -39,6 +39,8 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Events => _source.Outcome.HasEvents ? [_source.Outcome.Value] : [];
 
+    public override IEnumerable<ValueRule> ValueRules => base.ValueRules.Concat(_source.ValueRules);
+
     public override IEnumerable<Products> Weights => _source.Weights;
 
     public override RowExpression? Unit => _source.Unit;

@@ -35,6 +35,14 @@ internal sealed class PublishedScore : ScoreSource
 
     public override IEnumerable<RowExpression> Variables => [.. Outcome.Variables, _score];
 
+    public override IEnumerable<ValueRule> ValueRules =>
+        (_type, Outcome.Family) switch
+        {
+            (Prediction, "binomial") => [.. base.ValueRules, ValueRule.Proportion(_score)],
+            (Prediction, "poisson") => [.. base.ValueRules, ValueRule.NonNegative(_score)],
+            _ => base.ValueRules,
+        };
+
     public override IEnumerable<Products> Weights =>
         [
             new(

@@ -11,6 +11,14 @@ internal abstract class ScoreSource
 
     public virtual IEnumerable<RowExpression> Required => Variables;
 
+    public virtual IEnumerable<ValueRule> ValueRules =>
+        Outcome switch
+        {
+            { HasEvents: true } => [ValueRule.Binary(Outcome.Value)],
+            { Family: "poisson" } => [ValueRule.NonNegative(Outcome.Value)],
+            _ => [],
+        };
+
     public abstract IEnumerable<Products> Weights { get; }
 
     public virtual RowExpression? Unit => null;
