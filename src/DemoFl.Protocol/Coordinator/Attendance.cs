@@ -91,6 +91,14 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         void Report(NodeId party, OutCause cause, string why)
         {
             string name = _names.GetValueOrDefault(party) ?? party.ToString();
+
+            // A site leaves to wait for its owner. An aborted round of fixed parties has no sum, and the run then waits for the site.
+            bool isRepeated = ended is { AbortReason: not null, Spec.HasFixedParties: true } && ended.Spec.Participants.Contains(party);
+            if (isRepeated && (cause is OutCause.Left or OutCause.GroupIncomplete))
+            {
+                return;
+            }
+
             if (ended.IsTooSmall(party) || (IsLeftOut(name) && !ended.Spec.Participants.Contains(party)))
             {
                 return;

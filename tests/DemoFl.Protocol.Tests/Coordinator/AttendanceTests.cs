@@ -22,6 +22,19 @@ public class AttendanceTests
     }
 
     [Fact]
+    public void Abort_AFixedPartyHasLeft_NamesNobody()
+    {
+        var coordinator = new CoordinatorUnderTest(Some.Rules(rounds: 100) with { OnPartyLost = PartyLossPolicy.Wait });
+        coordinator.ToUploading();
+        Array.ForEach([0, 1, 2], party => coordinator.Say(party, new NodeMessage.Ready(coordinator.Spec.Round)));
+
+        var effects = coordinator.Depart(3);
+
+        Assert.Contains(effects, effect => effect is CoordinatorEffect.Report { Event: CoordinatorEvent.Aborted });
+        Assert.Empty(DroppedIn(effects));
+    }
+
+    [Fact]
     public void Party_LeavesAfterItsUpload_IsNamedFromTheNextRound()
     {
         _coordinator.ToUploading();

@@ -54,7 +54,7 @@ def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys
         owners.result()
         assert [found.code for found in failed.value.diagnostics] == ["trainer-ignores-key", "exposed-by-jobs", "final-model-not-loaded"]
         assert sum("The job sets lr" in str(warning.message) for warning in caught) == 4  # once for each node
-        result = last.wait(timeout=60, fail_on_warning=True, ignore_warnings=["jobs-expose-site", "party-dropped"])
+        result = last.wait(timeout=60, fail_on_warning=True, ignore_warnings=["jobs-expose-site"])
         assert [found.subject for found in result.diagnostics if found.code == "jobs-expose-site"] == ["d"]
         capsys.readouterr()
         monkeypatch.setattr(demofl.remote, "_QUIET_SECONDS", 0)
