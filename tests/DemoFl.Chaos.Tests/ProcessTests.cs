@@ -35,7 +35,8 @@ public sealed class ProcessTests(ITestOutputHelper output)
     public async Task Facts_ThreeOfFourNodesLeft_CheckRoundsWithoutAClosingRecord()
     {
         var workshop = new Workshop(TestedProgram.Path, TextWriter.Null, Patience);
-        var plan = new FederationPlan { Nodes = 4, Clips = false, Job = new Dictionary<string, string> { ["heartbeat"] = "10s" } };
+        var job = new Dictionary<string, string> { ["heartbeat"] = "10s" };
+        var plan = new FederationPlan { Nodes = 4, Clips = false, Continues = true, Job = job };
         await using var federation = await ProcessFederation.StartAsync(workshop, plan, CancellationToken.None);
         await federation.WholeCommitAsync(0, CancellationToken.None);
         string lost = federation.Followers.Single();

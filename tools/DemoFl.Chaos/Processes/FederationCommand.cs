@@ -34,7 +34,8 @@ internal static class FederationCommand
         IEnumerable<string> training = federation.Plan.Exact
             ? ["--trainer", federation.Trainer.Address, "--dither=none"]
             : ["--data", "generated", "--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
-        training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training.Append("--allow-continue");
+        training = federation.Plan.Continues ? training.Append("--allow-continue") : training;
+        training = federation.Plan.Spares.Contains(name) ? ["--no-data"] : training;
         return
         [
             "node", "--server", string.Join(',', servers), "--name", name, "--keys", identities.KeyFolder,
@@ -61,10 +62,12 @@ internal static class FederationCommand
         {
             ["parties"] = Text(plan.Nodes), ["processes"] = Text(plan.Nodes), ["rounds"] = Text(plan.Rounds), ["leaders"] = Text(plan.Leaders), ["seed"] = "7",
             ["election-window"] = "100ms", ["upload-deadline"] = "20s", ["close-deadline"] = "10s", ["tenure"] = "0",
-
-            // Most scenarios check that a fault costs only the party that it strikes.
-            ["on-party-lost"] = "continue",
         };
+        if (plan.Continues)
+        {
+            job["on-party-lost"] = "continue";
+        }
+
         if (plan.Exact)
         {
             (job["model"], job["start"], job["evaluate"]) = ("external", federation.StartFile, "false");

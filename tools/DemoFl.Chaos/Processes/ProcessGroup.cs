@@ -27,6 +27,9 @@ internal abstract class ProcessGroup : IAsyncDisposable
 
     public FederationPlan Plan { get; }
 
+    /// <summary>The parties in the sum of a round that lacks one node: all others, or the other of two groups.</summary>
+    public int SummedWithoutOne => Plan.Continues ? Nodes.Count - 1 : Nodes.Count / 2;
+
     public EventLog Events { get; }
 
     /// <summary>The names of all nodes, whether they run or not.</summary>

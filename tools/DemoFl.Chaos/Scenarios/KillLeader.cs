@@ -15,7 +15,7 @@ internal sealed class KillLeader : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        var plan = new FederationPlan { Clips = false, Job = new Dictionary<string, string> { ["on-party-lost"] = "groups" } };
+        var plan = new FederationPlan { Clips = false };
         await using var federation = await ProcessFederation.StartAsync(workshop, plan, cancellation);
         await federation.CommitAsync(0, cancellation);
         ulong round = await federation.HoldTrainingAsync(cancellation);
@@ -30,7 +30,7 @@ internal sealed class KillLeader : IScenario
         await federation.WholeCommitAsync(from, cancellation, round + 1);
         var facts = federation.Facts();
         int again = federation.Nodes.Count(n => federation.Trainer.CallsOf(n, round) > 1);
-        bool ok = facts.AreRight && commit.Round == round && (int?)commit.Line["intersection"] == plan.Nodes / 2 && again == 0;
+        bool ok = facts.AreRight && commit.Round == round && (int?)commit.Line["intersection"] == federation.SummedWithoutOne && again == 0;
         federation.Succeeded(ok);
         return
         [

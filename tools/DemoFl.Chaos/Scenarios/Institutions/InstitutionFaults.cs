@@ -8,6 +8,7 @@ internal sealed class InstitutionFaults(IReadOnlyList<AllianceCase> cases, int r
     /// <summary>Five, three of which lead, with a slot handed on after each round.</summary>
     public static FederationPlan Plan { get; } = new()
     {
+        Continues = true,
         Nodes = 5, Dimension = 64, Job = new Dictionary<string, string> { ["tenure"] = "1", ["upload-deadline"] = "5s", ["close-deadline"] = "3s" },
     };
 

@@ -40,6 +40,7 @@ internal sealed class ExpiredCertificate : IScenario
         var (certificate, expires) = authority.IssueServer(Life);
         var plan = new FederationPlan
         {
+            Continues = true,
             RouteOf = links.RouteOf,
             LaunchOf = name => new Launch { Arguments = name == ProcessFederation.Server ? certificate : ["--tls-ca", authority.File] },
         };
@@ -68,7 +69,7 @@ internal sealed class ExpiredCertificate : IScenario
 
     private static async Task<IReadOnlyList<ChaosResult>> NodesAsync(Workshop workshop, TestAuthority authority, CancellationToken cancellation)
     {
-        var plan = new FederationPlan { Trust = ["--federation-key", authority.File], Job = new Dictionary<string, string> { ["parties"] = "7" } };
+        var plan = new FederationPlan { Continues = true, Trust = ["--federation-key", authority.File], Job = new Dictionary<string, string> { ["parties"] = "7" } };
         await using var federation = await ProcessFederation.PrepareAsync(workshop, plan);
         (string late, string early) = (federation.Nodes[^2], federation.Nodes[^1]);
         foreach (string node in federation.Nodes.Except([late, early]))

@@ -22,6 +22,7 @@ internal sealed class HerdReturns : IScenario
         // The fraction draws at most two groups of three or four, because the oracle is exact only for up to eight parties.
         var plan = new FederationPlan
         {
+            Continues = true,
             Nodes = Nodes, Job = new Dictionary<string, string> { ["fraction"] = "0.012", ["key-deadline"] = "60s" },
             LaunchOf = _ => new Launch { Arguments = ["--log", "Error"] },
         };

@@ -73,7 +73,7 @@ internal sealed class PartitionScenario(string name, string did, params Cut[] wa
         await network.CutAsync(IndexOf(run.Leader), way);
         await run.ReplacedAsync(started.Index, run.Leader, struck);
         federation.Trainer.Release();
-        await run.CommittedAsync(started, federation.Nodes.Count - 1);
+        await run.CommittedAsync(started, federation.SummedWithoutOne);
         await HealAsync(run, network, run.Leader, way);
         return run.Result(FaultOf(way), "leader", "training");
     }
@@ -81,7 +81,7 @@ internal sealed class PartitionScenario(string name, string did, params Cut[] wa
     private static async Task<ChaosResult> PartyAsync(FaultRun run, NetworkNamespaces network, Cut way)
     {
         var federation = run.Federation;
-        int others = federation.Nodes.Count - 1;
+        int others = federation.SummedWithoutOne;
         var started = await federation.InTrainingAsync(run.Cancellation);
         long struck = FaultRun.Now;
         await network.CutAsync(IndexOf(run.Party), way);

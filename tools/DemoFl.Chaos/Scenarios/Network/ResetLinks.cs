@@ -31,7 +31,7 @@ internal sealed class ResetLinks : LinkScenario
         long struck = FaultRun.Now;
         links[run.Party].ResetAll();
         federation.Trainer.Release();
-        await run.CommittedAsync(started, federation.Nodes.Count - 1, federation.Nodes.Count);
+        await run.CommittedAsync(started, federation.SummedWithoutOne, federation.Nodes.Count);
         await run.RecoverAsync(struck);
         run.RequireNoLoss(started.Index);
     }
@@ -48,7 +48,7 @@ internal sealed class ResetLinks : LinkScenario
         long struck = FaultRun.Now;
         bulk.Reset();
         federation.Trainer.Release();
-        await run.CommittedAsync(started, federation.Nodes.Count - 1, federation.Nodes.Count);
+        await run.CommittedAsync(started, federation.SummedWithoutOne, federation.Nodes.Count);
         await run.RecoverAsync(struck);
         run.RequireNoLoss(started.Index);
     }
@@ -61,7 +61,7 @@ internal sealed class ResetLinks : LinkScenario
         links[run.Leader].ResetAll();
         await run.ReplacedAsync(started.Index, run.Leader, struck);
         federation.Trainer.Release();
-        await run.CommittedAsync(started, federation.Nodes.Count - 1, federation.Nodes.Count);
+        await run.CommittedAsync(started, federation.SummedWithoutOne, federation.Nodes.Count);
         await run.RecoverAsync(struck);
     }
 

@@ -53,7 +53,7 @@ internal sealed class SlowLinks : LinkScenario
         var started = await federation.InTrainingAsync(run.Cancellation);
         links[run.Party].Up.BytesPerSecond = VectorBytes / 12;
         federation.Trainer.Release();
-        var end = await run.CommittedAsync(started, federation.Nodes.Count - 1);
+        var end = await run.CommittedAsync(started, federation.SummedWithoutOne);
         var commits = await federation.CommitsAsync(2, end.Index + 1, run.Cancellation);
         double longest = commits.Max(c => c.Seconds());
         run.Findings.Require(longest <= (UploadDeadline + Slack).TotalSeconds, $"rounds take {Seconds.Of(longest)} at most");

@@ -29,6 +29,7 @@ internal sealed class SlowReader : IScenario
         await using var links = new FaultyLinks();
         var plan = new FederationPlan
         {
+            Continues = true,
             Dimension = Dimension, RouteOf = links.RouteOf, Job = new Dictionary<string, string> { ["upload-deadline"] = "4s", ["close-deadline"] = "4s" },
         };
         await using var federation = await ProcessFederation.StartAsync(workshop, plan, cancellation);

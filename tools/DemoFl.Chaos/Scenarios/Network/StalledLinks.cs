@@ -25,7 +25,7 @@ internal sealed class StalledLinks : LinkScenario
     {
         var federation = run.Federation;
         var started = await federation.InTrainingAsync(run.Cancellation);
-        int others = federation.Nodes.Count - 1;
+        int others = federation.SummedWithoutOne;
         long struck = FaultRun.Now;
         links[run.Party].Stall();
         federation.Trainer.Release();
@@ -52,7 +52,7 @@ internal sealed class StalledLinks : LinkScenario
         links[run.Leader].Stall();
         await run.ReplacedAsync(started.Index, run.Leader, struck);
         federation.Trainer.Release();
-        await run.CommittedAsync(started, federation.Nodes.Count - 1);
+        await run.CommittedAsync(started, federation.SummedWithoutOne);
 
         long healed = FaultRun.Now;
         links[run.Leader].Heal();

@@ -21,7 +21,7 @@ internal sealed class MembershipChanges : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        await using var group = new ProcessConsortium(workshop, ServerFaults.Plan with { Nodes = 5 });
+        await using var group = new ProcessConsortium(workshop, ServerFaults.Plan with { Nodes = 5, Continues = true });
         string[] servers = ["s1", "s2", "s3"],
             sites = [.. group.Nodes];
         var audit = new ClusterAudit(group.Plan.Dimension, sites, [.. servers, "s4"]);

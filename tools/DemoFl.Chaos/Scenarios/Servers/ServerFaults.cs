@@ -24,7 +24,7 @@ internal sealed class ServerFaults(
     public static FederationPlan Plan { get; } =
         new()
         {
-            Nodes = 4,
+            Nodes = 6,
             Dimension = 64,
             Rounds = 1_000_000,
             Job = new Dictionary<string, string> { ["upload-deadline"] = "5s", ["close-deadline"] = "3s" },

@@ -65,6 +65,7 @@ internal sealed class WholeYear : IScenario
         var plan = new FederationPlan
         {
             Nodes = nodes.Length,
+            Continues = true,
             Dimension = 64,
             Rounds = 1_000_000,
             Scheme = "https",
