@@ -174,7 +174,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         );
     }
 
-    /// <summary>The request with further findings, and with a remark unless their cause is another answer; null if there are none.</summary>
+    /// <summary>The request with further findings; null if there are none. A remark replaces the sentence on their cause.</summary>
     private Ask? WithAdded(Decision decision, PlanEvaluation evaluation, DisclosureFinding[] added, string? remark)
     {
         var known = decision.Ask;

@@ -61,7 +61,9 @@ internal sealed class ValueBounds(ExpressionScope scope, Func<RowExpression, dou
 
     private static NumberRange? PowerOf(NumberRange? of, NumberRange? exponent)
     {
-        if (of is not { } x || exponent is not { Low: >= 1 and var power } || exponent.Value.High != power || !double.IsInteger(power))
+        double power = exponent?.Low ?? 0;
+        bool isNatural = power >= 1 && double.IsInteger(power) && exponent?.High == power;
+        if (of is not { } x || !isNatural)
         {
             return null;
         }
@@ -79,7 +81,7 @@ internal sealed class ValueBounds(ExpressionScope scope, Func<RowExpression, dou
         {
             "log" or "log2" or "log10" => Logarithm(x.Range?.Low),
             "log1p" => Logarithm(x.Range?.Low + 1),
-            "sqrt" => new(x.Range?.Map(value => Math.Sqrt(Math.Max(0, value))), IsInteger: false, x.IsDefined && x.Range?.Low >= 0),
+            "sqrt" => new(x.Range?.Map(Root), IsInteger: false, x.IsDefined && x.Range?.Low >= 0),
             "exp" when x.Range?.Map(Math.Exp) is { } range => number with { Range = range },
             "plogis" => number with { Range = new(0, 1) },
             "abs" when x.Range is { } range => x with { Range = Magnitudes(range) },
@@ -91,6 +93,8 @@ internal sealed class ValueBounds(ExpressionScope scope, Func<RowExpression, dou
             "as.numeric" or "as.double" => x,
             _ => default,
         };
+
+        static double Root(double value) => Math.Sqrt(Math.Max(0, value));
 
         PossibleValues Logarithm(double? least) =>
             new(new(least >= 1 ? 0 : -LargestLogarithm, LargestLogarithm), IsInteger: false, x.IsDefined && least > 0);
@@ -154,9 +158,10 @@ internal sealed class ValueBounds(ExpressionScope scope, Func<RowExpression, dou
             return choices with { IsDefined = choices.IsDefined && syntax.Value == "ifelse" };
         }
 
-        if (syntax.IsCall("round") && operands is [{ Kind: not SyntaxKind.Argument } x, var digits] && Of(digits).Range?.Low >= 0)
+        if (syntax.IsCall("round") && operands is [{ Kind: not SyntaxKind.Argument } x, var digits])
         {
-            return OfFunction(syntax.Value, Of(x)) with { IsInteger = false };
+            bool roundsFraction = Of(digits).Range?.Low >= 0;
+            return roundsFraction ? OfFunction(syntax.Value, Of(x)) with { IsInteger = false } : default;
         }
 
         // A category's number need not be its index.

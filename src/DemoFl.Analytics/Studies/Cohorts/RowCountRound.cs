@@ -63,8 +63,7 @@ internal static class RowCountRound
         {
             Values = round.Values + sets.Words,
             Count = rows => round.Count(rows).Concat(sets.Count(rows)),
-            Redact = counts =>
-                sets.FoundIn(counts[round.Values..]) is [_, ..] found ? [.. new long[CohortWords], .. found] : round.Redact(counts),
+            Redact = Stored,
         };
         double[] sums = await study.Sums.AskAsync(screened);
         if (sums[0] != 0 || sums.Length == CohortWords)
@@ -74,5 +73,11 @@ internal static class RowCountRound
 
         double[] sparse = sums[CohortWords..];
         return await study.Sums.AskAsync(round with { SparseFigures = rows => sets.CoversOf(rows, sparse) });
+
+        long[] Stored(long[] counts)
+        {
+            long[] found = sets.FoundIn(counts[round.Values..]);
+            return found is [] ? round.Redact(counts) : [.. new long[CohortWords], .. found];
+        }
     }
 }
