@@ -6,7 +6,6 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
-using DemoFl.Reporting;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Pages;
