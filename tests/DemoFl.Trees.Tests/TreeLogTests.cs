@@ -37,6 +37,42 @@ public sealed class TreeLogTests : FolderTests
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / Tries, 0, 100 * log.Length);
     }
 
+    [Fact]
+    public void Plus_RoundThatIsTakenTwice_ChangesNoEarlierLog()
+    {
+        var before = AppendedBytes.CopyOf([1, 2]);
+
+        var first = before.Plus([3]);
+        var second = before.Plus([4, 5]);
+        var next = first.Plus([6]);
+
+        Assert.Equal([1, 2], before.Bytes.ToArray());
+        Assert.Equal([1, 2, 3], first.Bytes.ToArray());
+        Assert.Equal([1, 2, 4, 5], second.Bytes.ToArray());
+        Assert.Equal([1, 2, 3, 6], next.Bytes.ToArray());
+    }
+
+    [Fact]
+    public async Task Take_RoundsOfALongRun_DoNotCopyTheLog()
+    {
+        var play = new TreeRunFixture(Folder, Patients.Sick, new TreeSettings { Rounds = 1 });
+        play.Join("a", Patients.Lines(Patients.Sick, 300));
+        var grown = TreeState.Of(await play.RunAsync());
+        byte[] longLog = [.. grown.Content.Span, .. new byte[1 << 20]];
+        var state = new TreeState(AppendedBytes.CopyOf(longLog), grown.Progress, parents: []);
+        var run = new StoredTreeRun(new TreeRun(rounds: 2));
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (int round = 0; round < 20; round++)
+        {
+            state = TreeRun.Take(state, _ => []);
+            run.Next(state);
+        }
+
+        // The buffer may double once.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 3 * longLog.Length);
+    }
+
     /// <summary>A node's histogram and its parent's would cover different rows.</summary>
     [Fact]
     public async Task Run_ATableIsChangedWhileItsNodeIsAway_SaysSo()

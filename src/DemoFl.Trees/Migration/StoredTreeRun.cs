@@ -13,7 +13,7 @@ internal sealed class StoredTreeRun(IRoundSubject run) : IRoundSubject
 
     /// <exception cref="InvalidDataException">The state has fixed bins. Ending the run would mark a finished one as failed.</exception>
     public NextStep Next(SubjectState state) =>
-        EarlierTrees.AreIn(state.Content)
+        IsEarlier(state)
             ? throw new InvalidDataException(
                 "These trees began with the fixed bins of DemoFl 0.3.0 or earlier, and cannot grow further. The trees so far are kept. "
                     + "Start the job again with job retry, or in a new folder."
@@ -22,7 +22,10 @@ internal sealed class StoredTreeRun(IRoundSubject run) : IRoundSubject
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) => run.Take(state, order, sum);
 
-    public SubjectReport Show(SubjectState state) => EarlierTrees.AreIn(state.Content) ? new SubjectReport() : run.Show(state);
+    public SubjectReport Show(SubjectState state) => IsEarlier(state) ? new SubjectReport() : run.Show(state);
 
-    public TaskProgress? ProgressOf(SubjectState state) => EarlierTrees.AreIn(state.Content) ? null : run.ProgressOf(state);
+    public TaskProgress? ProgressOf(SubjectState state) => IsEarlier(state) ? null : run.ProgressOf(state);
+
+    /// <summary>A <see cref="TreeState"/> was parsed as today's log, and needs no second look in every round.</summary>
+    private static bool IsEarlier(SubjectState state) => state is not TreeState && EarlierTrees.AreIn(state.Content);
 }

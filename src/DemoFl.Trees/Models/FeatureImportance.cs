@@ -11,16 +11,24 @@ internal sealed record FeatureImportance(string Name, double Gain, int Splits)
     /// <summary>All features used in splits, by descending gain.</summary>
     public static ImmutableArray<FeatureImportance> Of(BoostedTrees model)
     {
-        var nodes = model.Trees.SelectMany(tree => tree);
-        var splits = nodes.Select(node => node.Split).OfType<TreeSplit>();
-        List<FeatureImportance> features = [];
-        foreach (var ofFeature in splits.GroupBy(split => split.Feature))
+        // A run computes this after every tree, so it only adds up, and collects no splits.
+        var features = model.Inputs.Features;
+        double[] gains = new double[features.Length];
+        int[] splits = new int[features.Length];
+        foreach (var tree in model.Trees)
         {
-            string name = model.Inputs.Features[ofFeature.Key].Name;
-            double gain = ofFeature.Sum(split => (double)split.Gain);
-            features.Add(new FeatureImportance(name, gain, ofFeature.Count()));
+            foreach (var node in tree)
+            {
+                if (node.Split is { } split)
+                {
+                    gains[split.Feature] += split.Gain;
+                    splits[split.Feature]++;
+                }
+            }
         }
 
-        return [.. features.OrderByDescending(feature => feature.Gain).ThenBy(feature => feature.Name, StringComparer.Ordinal)];
+        var all = features.Select((feature, index) => new FeatureImportance(feature.Name, gains[index], splits[index]));
+        var used = all.Where(feature => feature.Splits > 0);
+        return [.. used.OrderByDescending(feature => feature.Gain).ThenBy(feature => feature.Name, StringComparer.Ordinal)];
     }
 }

@@ -135,8 +135,7 @@ internal sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSub
         using var log = new TreeLogWriter();
         var parents = step(log);
         byte[] more = log.ToArray();
-        byte[] content = [.. state.Content.Span, .. more];
-        return new TreeState(content, state.Progress.And(more), parents) { Contributors = contributors };
+        return new TreeState(state.Log.Plus(more), state.Progress.And(more), parents) { Contributors = contributors };
     }
 
     internal static void RequireAll(RoundOrder order, RoundSum sum)

@@ -7,8 +7,10 @@ namespace DemoFl.Trees;
 /// Committed state of a tree run: the log, plus parent histograms for sibling subtraction. The histograms are not persisted, so a restarted
 /// coordinator requests both children.
 /// </summary>
-internal sealed class TreeState(byte[] log, TreeProgress progress, ParentSums[]? parents) : SubjectState(log)
+internal sealed class TreeState(AppendedBytes log, TreeProgress progress, ParentSums[]? parents) : SubjectState(log.Bytes)
 {
+    public AppendedBytes Log => log;
+
     public TreeProgress Progress => progress;
 
     /// <summary>Parent histogram per measured node; empty for roots, null if lost.</summary>
@@ -28,7 +30,7 @@ internal sealed class TreeState(byte[] log, TreeProgress progress, ParentSums[]?
 
         var progress = TreeProgress.Read(state.Content);
         bool hasParents = progress.Stage == TreeStage.Level && progress.Growing.Any(tree => tree.Depth > 0);
-        return new TreeState(state.Content.ToArray(), progress, hasParents ? null : []);
+        return new TreeState(AppendedBytes.CopyOf(state.Content.Span), progress, hasParents ? null : []);
     }
 }
 

@@ -41,8 +41,8 @@ internal static class PooledTrees
             var progress = state.Progress;
             var parents = state.Parents;
 
-            // No party reads the log here, so earlier records are dropped instead of being copied and hashed at every level.
-            state = TreeRun.Take(new TreeState([], progress, parents), log =>
+            // No party reads the log here, so earlier records are dropped instead of being hashed at every level.
+            state = TreeRun.Take(new TreeState(AppendedBytes.CopyOf([]), progress, parents), log =>
             {
                 if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
                 {
