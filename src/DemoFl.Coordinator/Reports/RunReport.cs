@@ -172,8 +172,12 @@ internal sealed record RunReport
     /// <exception cref="UnauthorizedAccessException">Write access is denied.</exception>
     public void Write(string path)
     {
-        string json = JsonChecksum.Add(JsonSerializer.Serialize(this, Indented));
-        DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(json + "\n")));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, Indented);
+        DurableFile.WriteShared(path, file =>
+        {
+            JsonChecksum.Write(json, file);
+            file.Write("\n"u8);
+        });
     }
 
     /// <summary>The sources of <see cref="Findings"/>. Texts without records get the general code.</summary>

@@ -17,10 +17,22 @@ internal static class JsonChecksum
     /// <param name="json">An object, indented or on one line.</param>
     public static string Add(string json)
     {
-        string fields = json[..json.LastIndexOf('}')].TrimEnd();
-        bool isIndented = fields.Contains('\n');
-        string covered = $"{fields}{(fields == "{" ? "" : ",")}{(isIndented ? "\n  " : "")}{Key}";
-        return $"{covered}{Of(covered)}\"{(isIndented ? "\n" : "")}}}";
+        using var text = new MemoryStream();
+        Write(Encoding.UTF8.GetBytes(json), text);
+        return Encoding.UTF8.GetString(text.ToArray());
+    }
+
+    /// <summary>Writes an object in UTF-8 with its checksum. It copies nothing, because a long run's report has megabytes.</summary>
+    public static void Write(ReadOnlySpan<byte> json, Stream file)
+    {
+        var fields = json[..json.LastIndexOf((byte)'}')].TrimEnd(" \t\r\n"u8);
+        bool isIndented = fields.Contains((byte)'\n');
+        string comma = fields.SequenceEqual("{"u8) ? "" : ",";
+        byte[] key = Encoding.UTF8.GetBytes($"{comma}{(isIndented ? "\n  " : "")}{Key}");
+        uint checksum = Checksum.Crc32C(key, earlier: Of(fields));
+        file.Write(fields);
+        file.Write(key);
+        file.Write(Encoding.UTF8.GetBytes($"{checksum:x8}\"{(isIndented ? "\n" : "")}}}"));
     }
 
     /// <summary>Returns the object without its checksum, or null if that does not match. Text without one is unchanged.</summary>
@@ -34,7 +46,8 @@ internal static class JsonChecksum
 
         string covered = text[..(key + Key.Length)];
         string rest = text[covered.Length..];
-        bool matches = rest.StartsWith($"{Of(covered)}\"", StringComparison.Ordinal) && rest[(Digits + 1)..].Trim(' ', '\r', '\n') == "}";
+        uint checksum = Of(Encoding.UTF8.GetBytes(covered));
+        bool matches = rest.StartsWith($"{checksum:x8}\"", StringComparison.Ordinal) && rest[(Digits + 1)..].Trim(' ', '\r', '\n') == "}";
         return matches ? text[..key].TrimEnd().TrimEnd(',') + "}" : null;
     }
 
@@ -45,5 +58,14 @@ internal static class JsonChecksum
         return start >= 0 && Key.Where((character, index) => text[start + index] != character).Count() == 1;
     }
 
-    private static string Of(string text) => $"{Checksum.Crc32C(Encoding.UTF8.GetBytes(text.Replace("\r", ""))):x8}";
+    private static uint Of(ReadOnlySpan<byte> text)
+    {
+        uint checksum = 0;
+        foreach (var part in text.Split((byte)'\r'))
+        {
+            checksum = Checksum.Crc32C(text[part], checksum);
+        }
+
+        return checksum;
+    }
 }
