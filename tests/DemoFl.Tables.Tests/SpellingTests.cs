@@ -83,6 +83,41 @@ public sealed class SpellingTests : FolderTests
         Assert.Equal(Expected, Cells.Of(Folder["table.csv"]));
     }
 
+    [Theory]
+    [InlineData("Zürich")]
+    [InlineData("Genève")]
+    [InlineData("Größe")]
+    [InlineData("°C")]
+    [InlineData("µg/L")]
+    [InlineData("São Paulo")]
+    [InlineData("España")]
+    [InlineData("Malmö")]
+    [InlineData("København")]
+    [InlineData("1\u00a0234,5")]
+    [InlineData("€")]
+    [InlineData("décédé")]
+    public void Read_WesternTableWithOneAccentedValue_KeepsIt(string value)
+    {
+        var rows = Enumerable.Range(0, 200).Select(row => $"{row};{(row % 3 == 0 ? value : "other")};{40 + (row % 30)}\n");
+        var western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
+        File.WriteAllBytes(Folder["table.csv"], western.GetBytes($"id;place;age\n{string.Concat(rows)}"));
+
+        using var table = TableReader.Open(Folder["table.csv"], new TableOptions());
+
+        Assert.True(table.Read());
+        Assert.Equal(value, table.TextOf(1));
+    }
+
+    [Fact]
+    public void Read_ExportsInTwoEncodingsAppended_KeepsTheAccentsOfBoth()
+    {
+        byte[] first = Encoding.UTF8.GetBytes("town,age\nZürich,40\n");
+        byte[] second = Encoding.Latin1.GetBytes("Genève,41\n");
+        File.WriteAllBytes(Folder["table.csv"], [.. first, .. second]);
+
+        Assert.Equal(["town|age", "Zürich|40", "Genève|41"], Cells.Of(Folder["table.csv"]));
+    }
+
     private static byte[] Gzip(byte[] content)
     {
         using var buffer = new MemoryStream();
