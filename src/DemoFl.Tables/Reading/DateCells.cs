@@ -15,6 +15,22 @@ internal sealed class DateCells(SchemaField field, FieldMapping mapping, MisfitL
     public static string? FormatOf(SchemaField field, FieldMapping mapping) =>
         mapping.Format ?? (mapping.MonthFirst is null ? field.Notation.Format : null);
 
+    /// <summary>Scans a file's column for a date that decides the order of day and month; null if none does.</summary>
+    public static bool? ScanForMonthFirst(string path, TableOptions options, int column)
+    {
+        using var table = TableReader.Open(path, options);
+        while (table.Read())
+        {
+            var date = DateText.Read(table.TextOf(column));
+            if (date is { IsDayFirst: false, MonthFirst: { } known })
+            {
+                return known;
+            }
+        }
+
+        return null;
+    }
+
     protected override double ReadValue(TableReader table, int column)
     {
         string text = table.TextOf(column);

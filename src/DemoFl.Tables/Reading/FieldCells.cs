@@ -15,6 +15,21 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
 
     public virtual double Read(TableReader table, int column) => table.IsMissing(column) ? double.NaN : ReadValue(table, column);
 
+    /// <summary>Reads a cell without ever failing: a number is clamped to the field's bounds, and an unreadable cell is missing.</summary>
+    public double ReadClamped(TableReader table, int column)
+    {
+        try
+        {
+            double value = Read(table, column);
+            return Field.HasLevels ? value : Clamped(value);
+        }
+        catch (InvalidDataException)
+        {
+            misfits.Add(MisfitKind.NoNumber, Field, table.TextOf(column), table.Line);
+            return double.NaN;
+        }
+    }
+
     public static FieldCells Of(SchemaField field, FieldMapping mapping, MisfitList misfits, Func<bool?> monthFirst) =>
         field.Type switch
         {
@@ -36,6 +51,26 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
     {
         misfits.Add(kind, Field, table.TextOf(column), table.Line);
         return kind == MisfitKind.NoLevel ? Field.RareValue : value;
+    }
+
+    private double Clamped(double value)
+    {
+        if (Field.IsNumeric && MissingCodes.IsCodeBeyondBounds(value, Field))
+        {
+            return double.NaN;
+        }
+
+        if (value < Field.Minimum)
+        {
+            return Field.Minimum.Value;
+        }
+
+        if (value > Field.Maximum)
+        {
+            return Field.Maximum.Value;
+        }
+
+        return value;
     }
 }
 

@@ -20,8 +20,7 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Each field's parser; null if the field is not read. A field with a parser has a column.</summary>
     private readonly FieldCells?[] _parsers;
 
-    /// <summary>Each field's column in the file; -1 if the file lacks it.</summary>
-    private readonly int[] _columns;
+    private readonly FieldColumns _columns;
 
     /// <summary>Each field's value in the current row; NaN if it is missing, and always if the field is not read.</summary>
     private readonly double[] _values;
@@ -40,24 +39,16 @@ public sealed class SchemaRows : IDisposable
         _table = table;
         Schema = schema;
         _values = new double[schema.Fields.Length];
-        _columns = new int[schema.Fields.Length];
         _rows = new DataRows(table, options, mapping.KeepsTotals, mapping.KeepsFirstRow);
         Misfits.CountRows = () => table.RowsRead;
         _parsers = new FieldCells?[schema.Fields.Length];
         _mapping = mapping;
         _options = options;
         _kept = options.Kept is null ? null : new KeptCells(schema, options.Kept);
+        _columns = new FieldColumns(table, schema, mapping, IsKept);
         foreach (var (index, field) in schema.Fields.Index())
         {
-            if (IsKept(index))
-            {
-                _columns[index] = -1;
-                ReadIfPresent(fields.Contains(index) ? [index] : []);
-                continue;
-            }
-
-            _columns[index] = ColumnOf(table, field.Name, MappingOf(index).Column);
-            if (HasColumn(index) && fields.Contains(index))
+            if ((_columns.Has(index) || IsKept(index)) && fields.Contains(index))
             {
                 ReadIfPresent([index]);
             }
@@ -75,8 +66,6 @@ public sealed class SchemaRows : IDisposable
 
         Array.Fill(_values, double.NaN);
         AssumedPoints = table.HasSemicolons ? [.. MarkNotes()] : [];
-        var unused = Enumerable.Range(0, table.Columns.Count).Except(_columns);
-        Unused = [.. unused.Select(column => table.Columns[column])];
     }
 
     /// <summary>The schema.</summary>
@@ -86,10 +75,10 @@ public sealed class SchemaRows : IDisposable
     internal MisfitList Misfits { get; } = new();
 
     /// <summary>The file's columns that the schema does not have.</summary>
-    internal ImmutableArray<string> Unused { get; }
+    internal ImmutableArray<string> Unused => _columns.Unused;
 
     /// <summary>Whether the file has the target's column.</summary>
-    internal bool HasTarget => Schema.Target is { } target && (HasColumn(target) || IsKept(target));
+    internal bool HasTarget => Schema.Target is { } target && (_columns.Has(target) || IsKept(target));
 
     /// <summary>Whether out-of-range numbers are read as missing.</summary>
     internal bool BelievesBounds { get; set; }
@@ -181,19 +170,11 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The file's column name for a field; empty if absent.</summary>
-    internal string ColumnOf(int field)
-    {
-        if (IsKept(field))
-        {
-            return KeptCells.NameOf(Schema.Fields[field]);
-        }
-
-        return HasColumn(field) ? _table.Columns[_columns[field]] : "";
-    }
+    internal string ColumnOf(int field) => IsKept(field) ? KeptCells.NameOf(Schema.Fields[field]) : _columns.NameOf(field);
 
     /// <summary>Whether the field's column exists and its value in the current row is missing.</summary>
     internal bool IsMissing(int field) =>
-        IsKept(field) ? double.IsNaN(_values[field]) : HasColumn(field) && _table.IsMissing(_columns[field]);
+        IsKept(field) ? double.IsNaN(_values[field]) : _columns.Has(field) && _table.IsMissing(_columns[field]);
 
     /// <summary>The current row's cell as text; empty if the column is absent.</summary>
     internal string TextOf(int field)
@@ -203,7 +184,7 @@ public sealed class SchemaRows : IDisposable
             return KeptCells.TextOf(Schema.Fields[field], _values[field]);
         }
 
-        return HasColumn(field) ? _table.TextOf(_columns[field]) : "";
+        return _columns.Has(field) ? _table.TextOf(_columns[field]) : "";
     }
 
     /// <inheritdoc/>
@@ -234,13 +215,13 @@ public sealed class SchemaRows : IDisposable
             _kept!.Add(index);
         }
 
-        foreach (int index in fields.Where(HasColumn))
+        foreach (int index in fields.Where(_columns.Has))
         {
             var field = Schema.Fields[index];
             int column = _columns[index];
             var mapping = MappingOf(index);
             var numbers = _table.NumbersOf(column);
-            _parsers[index] ??= FieldCells.Of(field, mapping, Misfits, () => ScanForMonthFirst(column));
+            _parsers[index] ??= FieldCells.Of(field, mapping, Misfits, () => DateCells.ScanForMonthFirst(_table.Path, _options, column));
             if (_options.Mark == DecimalMark.Unknown && field.Notation.Mark != DecimalMark.Unknown)
             {
                 numbers.Mark = field.Notation.Mark;
@@ -281,7 +262,7 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>The categories that the file declares for a field's column, or null. Call it after reading the rows.</summary>
-    internal DeclaredCategories? DeclaredOf(int field) => HasColumn(field) ? _table.DeclaredOf(_columns[field]) : null;
+    internal DeclaredCategories? DeclaredOf(int field) => _columns.Has(field) ? _table.DeclaredOf(_columns[field]) : null;
 
     /// <summary>Sentences about the rows skipped so far.</summary>
     internal IEnumerable<Diagnostic> RowNotes() => _rows.Notes();
@@ -291,22 +272,8 @@ public sealed class SchemaRows : IDisposable
 
     internal FieldMapping MappingOf(int field) => _mapping.Of(Schema.Fields[field].Name);
 
-    /// <summary>How a field reads its column; null if the column is absent or excluded.</summary>
-    internal ColumnReading? ReadingOf(int field)
-    {
-        var declared = Schema.Fields[field];
-        if (!HasColumn(field) || declared.IsExcluded)
-        {
-            return null;
-        }
-
-        int column = _columns[field];
-        var ofSameColumn = Schema.Fields.Where((_, other) => _columns[other] == column);
-        bool bypassesMapping = !IsMapped(declared) && ofSameColumn.Any(IsMapped);
-        return ColumnReading.Of(ColumnOf(field), declared, field == Schema.Identifier, bypassesMapping);
-
-        bool IsMapped(SchemaField other) => _mapping.Fields.ContainsKey(other.Name);
-    }
+    /// <inheritdoc cref="FieldColumns.ReadingOf"/>
+    internal ColumnReading? ReadingOf(int field) => _columns.ReadingOf(field);
 
     /// <summary>Sentences about decimal marks that are assumed. Call it before reading a row.</summary>
     internal IEnumerable<Diagnostic> MarkNotes()
@@ -370,8 +337,6 @@ public sealed class SchemaRows : IDisposable
         }
     }
 
-    private bool HasColumn(int field) => _columns[field] >= 0;
-
     private bool IsKept(int field) => _kept is not null && Schema.Fields[field].KeptBy is not null;
 
     private bool ReadRow()
@@ -404,7 +369,7 @@ public sealed class SchemaRows : IDisposable
         {
             if (_parsers[i] is { } cells)
             {
-                double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
+                double value = Clamps ? cells.ReadClamped(_table, _columns[i]) : cells.Read(_table, _columns[i]);
                 bool isDiscarded = BelievesBounds && IsOutOfBounds(Schema.Fields[i], value);
                 _values[i] = isDiscarded ? double.NaN : value;
             }
@@ -455,56 +420,5 @@ public sealed class SchemaRows : IDisposable
         {
             TableRead.Warn(_table.Path, warning);
         }
-    }
-
-    private double ReadClamped(FieldCells cells, int index)
-    {
-        var field = Schema.Fields[index];
-        try
-        {
-            double value = cells.Read(_table, _columns[index]);
-            if (field.HasLevels)
-            {
-                return value;
-            }
-
-            if (field.IsNumeric && MissingCodes.IsCodeBeyondBounds(value, field))
-            {
-                return double.NaN;
-            }
-
-            if (value < field.Minimum)
-            {
-                return field.Minimum.Value;
-            }
-
-            if (value > field.Maximum)
-            {
-                return field.Maximum.Value;
-            }
-
-            return value;
-        }
-        catch (InvalidDataException)
-        {
-            Misfits.Add(MisfitKind.NoNumber, field, TextOf(index), Line);
-            return double.NaN;
-        }
-    }
-
-    /// <summary>Scans the file for a date that decides the order of day and month.</summary>
-    private bool? ScanForMonthFirst(int column)
-    {
-        using var table = TableReader.Open(_table.Path, _options);
-        while (table.Read())
-        {
-            var date = DateText.Read(table.TextOf(column));
-            if (date is { IsDayFirst: false, MonthFirst: { } known })
-            {
-                return known;
-            }
-        }
-
-        return null;
     }
 }
