@@ -69,6 +69,9 @@ public sealed class RosterFileTests : IDisposable
         for (int i = 0; i < 30; i++)
         {
             await File.WriteAllTextAsync(_folder["roster.txt"], half + string.Concat(Enumerable.Repeat("#\n", i)));
+
+            // However long this process stalls here, the write is still a recent one.
+            File.SetLastWriteTimeUtc(_folder["roster.txt"], DateTime.UtcNow.AddHours(1));
             Assert.IsType<TrustDecision.Trusted>(Judge(trust, "bob", _bob));
             await Task.Delay(100);
         }
