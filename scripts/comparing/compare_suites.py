@@ -15,7 +15,7 @@ from harness.processes import run
 from harness.service import Service
 from linked_run import LinkedRun
 from site_link import SiteLink
-from study_speed import MODELS, write_sites
+from speed_sites import MODELS, write_sites
 
 MILLION = 1_000_000
 FEW_ROWS = 500

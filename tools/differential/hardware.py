@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 from harness.service import SITES, Service
-from study_speed import MODELS, write_sites
+from speed_sites import MODELS, write_sites
 
 JOB_SECONDS = 1800
 

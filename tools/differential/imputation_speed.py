@@ -17,7 +17,7 @@ import pandas as pd
 from demofl._command.program import command
 from harness.service import SITES, Service
 from study_reference import flattened
-from study_speed import MODELS, cost_of, median_text, write_sites
+from speed_sites import MODELS, cost_of, median_text, write_sites
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "DemoFl.Measurements" / "Bench" / "Latency"))
 from site_link import SiteLink  # noqa: E402
