@@ -13,23 +13,16 @@ namespace DemoFl.JobCode;
 /// </summary>
 internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
 {
-    /// <summary>A call that is interrupted this often most likely cannot finish in its runtime.</summary>
-    private const int MaxAttempts = 5;
-
-    /// <summary>A short call-deadline must still leave time to start the interpreter and load the code.</summary>
-    private static readonly TimeSpan LeastTimeToLoad = TimeSpan.FromMinutes(2);
-
     private readonly FunctionsOffer _job;
     private readonly RunningCall _running;
-    private readonly FunctionsProcess? _process;
+    private readonly FunctionCaller _caller;
+    private readonly CallFailures _failures;
     private readonly ArgumentCheck? _check;
-    private readonly IdleWatch? _idle;
 
     private volatile bool _isClosed;
 
     // Only the running call uses these.
     private CallAccount? _account;
-    private ISiteFunctions? _own;
     private bool _isEntered;
 
     /// <param name="job">The job, with its data at this party.</param>
@@ -38,23 +31,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public FunctionsJob(FunctionsOffer job, IFunctionsConsent consent, Task idle)
     {
         _job = job;
-        _running = new RunningCall(idle, TimeProvider.System) { OutlastsRounds = HasScheduler };
         Consent = consent;
         _check = job.Request.Rules is { } rules ? job.Data.CheckOf(rules, job.Code) : null;
-        if (job.Code is { } code)
-        {
-            Packages = new PackageCheck(job.Settings, code, HasTable);
-            _process = new FunctionsProcess(code, job.Settings)
-            {
-                Site = job.Site,
-                Data = job.Data.Offered,
-                Threads = job.Threads,
-                Output = job.Rehearsal,
-                Starting = Permit.BeforeStart,
-                Workspace = job.OpenWorkspace,
-            };
-            _idle = job.Settings.Scheduler is { } scheduler ? new IdleWatch(scheduler.Idle, Release, TimeProvider.System) : null;
-        }
+        Packages = job.Code is { } code ? new PackageCheck(job.Settings, code, HasTable) : null;
+        _caller = new FunctionCaller(job, consent);
+        _running = new RunningCall(idle, TimeProvider.System) { OutlastsRounds = _caller.HasScheduler };
+        _failures = new CallFailures(job);
     }
 
     public IFunctionsConsent Consent { get; }
@@ -76,15 +58,13 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     /// <summary>The number of sites that the job names.</summary>
     public int NamedSites => _job.Sites.Length;
 
-    public bool IsRunning => _running.IsBusy || _process is { IsRunning: true };
+    public bool IsRunning => _running.IsBusy || _caller.IsRunning;
 
     public Hash256 Terms => CallBroadcast.TermsOf(Offer.Terms.CodeSha256, Offer.Terms.Plan, Offer.Brief.Dataset, Offer.Terms.Runtime);
 
-    public SiteVersions Versions => _process?.Versions ?? InProcessFunctions.Versions;
+    public SiteVersions Versions => _caller.Versions;
 
-    public Func<bool>? IsQueued => HasScheduler ? () => _process!.IsQueued : null;
-
-    private bool HasScheduler => _job is { Code: not null, Settings.Scheduler: not null };
+    public Func<bool>? IsQueued => _caller.HasScheduler ? () => _caller.IsQueued : null;
 
     private FunctionsRequest Request => _job.Request;
 
@@ -104,18 +84,14 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     public void Halt()
     {
         _ = _running.AbandonAsync();
-        _process?.Stop();
+        _caller.Stop();
     }
 
     public async ValueTask DisposeAsync()
     {
         _isClosed = true;
-        _idle?.Dispose();
         await _running.AbandonAsync();
-        if (_process is not null)
-        {
-            await _process.DisposeAsync();
-        }
+        await _caller.DisposeAsync();
     }
 
     private async Task<CallValue> RunAsync(
@@ -150,12 +126,6 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         return new MapValue();
     }
 
-    private bool Release()
-    {
-        _process!.Stop();
-        return false;
-    }
-
     private async Task<CallValue> AnswerAsync(FunctionCall call, RoundOrder order, CancellationToken abandon)
     {
         try
@@ -188,12 +158,12 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         }
         catch (CallFaultException failure)
         {
-            Report(call, failure);
+            _failures.Report(call, failure, hasLog: _account?.Job is not null, _caller.Lines);
             throw;
         }
         catch (CodeException failure)
         {
-            Tell(nameof(CodeException), failure.Message, details: failure.Message);
+            _failures.Report(failure);
             throw new NoAnswerException(failure.Told, failure);
         }
 
@@ -214,7 +184,7 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
     {
         try
         {
-            var result = await CallUninterruptedAsync(call, arguments, stop);
+            var result = await _caller.CallAsync(call, arguments, stop);
             _job.Workspace?.Require();
             if (KeepingCall.Of(_job, call) is { } keeping)
             {
@@ -250,79 +220,6 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         {
             // Ending the process of an abandoned call is no fault of the code.
             throw new OperationCanceledException(stop);
-        }
-    }
-
-    /// <summary>No result has left an interrupted process, so the call is computed again under its first charge.</summary>
-    private async Task<CallValue?> CallUninterruptedAsync(FunctionCall call, MapValue arguments, CancellationToken stop)
-    {
-        var labels = (call.Layout as SummedLayout)?.Labels;
-        using var use = _idle?.Use();
-        for (int attempt = 1; ; attempt++)
-        {
-            bool hasWholeAllocation = _process is { IsRunning: false };
-            try
-            {
-                var functions = await StartAsync(call, stop);
-                return await WithinAsync(
-                    Request.CallDeadline,
-                    limit => functions.CallAsync(call.Function, call.Layout.IsReleased, arguments, labels, limit),
-                    stop
-                );
-            }
-            catch (CallFaultException) when (hasWholeAllocation && _process!.IsOutOfTime)
-            {
-                string setting = _job.Settings.Setting("slurm.time", "slurm.time");
-                throw new CallFaultException(CallFault.TimeLimit, $"the call has used up a whole allocation; raise {setting}");
-            }
-            catch (Exception e) when (attempt < MaxAttempts && IsInterruption(e))
-            {
-                stop.ThrowIfCancellationRequested();
-            }
-        }
-    }
-
-    private bool IsInterruption(Exception failure) => failure is CallFaultException or CodeException && _process is { IsInterrupted: true };
-
-    private async Task<ISiteFunctions> StartAsync(FunctionCall call, CancellationToken abandon)
-    {
-        var table = _job.Data.Table?.Value;
-        if (_process is null)
-        {
-            return _own ??= new InProcessFunctions(_job.Site, () => _job.OwnFunctions!(table));
-        }
-
-        _process.Table = table;
-        _process.Expect(call);
-        if (HasScheduler)
-        {
-            // No deadline times the wait in the queue.
-            await _process.LaunchAsync(abandon);
-        }
-
-        return await WithinAsync(Request.CallDeadline + LeastTimeToLoad, LoadAsync, abandon);
-
-        async Task<ISiteFunctions> LoadAsync(CancellationToken limit)
-        {
-            await _process.StartAsync(limit);
-
-            // The owner has read the declarations in the code, and the analyst could have put others into the terms.
-            bool isAsDeclared = ArgumentRules.Match(Request.Rules, _process.Functions, isInProject: Offer.Project is not "");
-            return isAsDeclared ? _process : throw new NoAnswerException(ArgumentRules.Mismatch);
-        }
-    }
-
-    private static async Task<T> WithinAsync<T>(TimeSpan deadline, Func<CancellationToken, Task<T>> work, CancellationToken abandon)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(abandon);
-        limit.CancelAfter(deadline);
-        try
-        {
-            return await work(limit.Token);
-        }
-        catch (OperationCanceledException) when (!abandon.IsCancellationRequested)
-        {
-            throw new CallFaultException(CallFault.Timeout, $"the function was ended after {DurationText.Show(deadline)}");
         }
     }
 
@@ -389,48 +286,6 @@ internal sealed class FunctionsJob : ISupervisedJob, ISiteCalls
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             throw new CallFaultException(CallFault.DataChanged, $"the data cannot be read as at the job's first call: {Refusals.Line(e)}");
-        }
-    }
-
-    private void Report(FunctionCall call, CallFaultException failure)
-    {
-        string[] detail = failure.Detail.TrimEnd().Split('\n');
-        string heading = $"The call of {call.Function} failed ({failure.Fault.Code})";
-
-        // The details may quote the rows, and a node's own output goes to the system's logs.
-        string text = $"the call of {call.Function} failed ({failure.Fault.Code})";
-        bool keepsDetails = _job.Rehearsal is null && _account?.Job is not null;
-        if (keepsDetails && TryStore([heading, .. detail, .. _process?.Lines ?? []]))
-        {
-            text += $"; the details are on the owner's page and in {_job.Log.FailurePath}";
-        }
-
-        Tell(failure.Fault.Code, text, $"{heading}:\n{failure.Detail.TrimEnd()}");
-    }
-
-    /// <summary>The owner is warned once of each kind of fault. A rehearsal's user gets all details of each one.</summary>
-    private void Tell(string kind, string text, string details)
-    {
-        if (_job.Rehearsal is { } show)
-        {
-            Array.ForEach(details.Split('\n'), show);
-        }
-        else
-        {
-            DiagnosticSink.Report(NodeCodes.CodeFailed.Of($"{_job.Offer.Run} {kind}", text).Within(_job.Site));
-        }
-    }
-
-    private bool TryStore(string[] lines)
-    {
-        try
-        {
-            File.WriteAllLines(_job.Log.FailurePath, lines.Select(TextTable.Printable));
-            return true;
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            return false;
         }
     }
 }
