@@ -1,9 +1,8 @@
 using DemoFl.Functions;
-using DemoFl.Jobs;
 
 namespace DemoFl.JobCode;
 
-/// <summary>Reports a job's failed calls at the site. The owner is warned once of each kind, and a rehearsal's user gets all details.</summary>
+/// <summary>Reports a job's failed calls. The owner is warned once of each kind, and a rehearsal's user gets all details.</summary>
 internal sealed class CallFailures(FunctionsOffer job)
 {
     /// <summary>Reports that the site cannot run the code.</summary>

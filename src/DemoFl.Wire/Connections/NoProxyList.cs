@@ -7,7 +7,7 @@ namespace DemoFl.Node.Connections;
 /// Matches <c>NO_PROXY</c> as curl does: domains with their subdomains, addresses and networks (<c>10.0.0.0/8</c>), each with an optional
 /// port, or <c>*</c> for all. Names are not resolved, so a network matches only servers given by address.
 /// </summary>
-/// <remarks><c>HttpClient.DefaultProxy</c> is wrong in 6 of the tests' 15 cases, such as ports and a domain without a leading dot.</remarks>
+/// <remarks><c>HttpClient.DefaultProxy</c> is wrong in 6 of the tests' 15 cases, such as those with a port or a wildcard.</remarks>
 internal static class NoProxyList
 {
     public static bool Contain(string list, Uri server) =>
