@@ -50,7 +50,7 @@ internal sealed class RosterSign
     {
         string path = parsed.GetRequiredValue(_out);
         string keyPath = parsed.GetRequiredValue(_key);
-        var members = Roster.Load(parsed.GetRequiredValue(_members));
+        var members = MembersIn(parsed.GetRequiredValue(_members));
         var previous = File.Exists(path) ? SignedRoster.Load(path) : null;
         var kept = previous?.Content.Servers.Where(server => members.Find(server.Name) is { IsServer: true }) ?? [];
         var content = new RosterContent(parsed.GetRequiredValue(_federation), members)
@@ -93,6 +93,14 @@ internal sealed class RosterSign
                 output.WriteLine(WithheldRevocation);
             }
         });
+    }
+
+    private static Roster MembersIn(string path)
+    {
+        var members = Roster.Load(path);
+        return members.Entries.Count > 0
+            ? members
+            : throw new CliException($"'{path}' lists no key, so its roster would admit nobody. Add members with `demofl keys roster`.");
     }
 
     private static SignedRoster Sign(RosterContent content, IdentityKey key, SignedRoster? previous)

@@ -27,6 +27,8 @@ internal static class CasesOfRosters
         },
         ["'{file}' is signed and cannot be extended. Extend a plain roster, and sign it with `demofl roster sign`."] = f =>
             ["keys", "roster", "--out", Signed(f, text => text), Public(f)],
+        ["'{file}' lists no key, so its roster would admit nobody. Add members with `demofl keys roster`."] = f =>
+            ["roster", "sign", f.Write("members.txt", ""), "--federation", "cardio", "--key", f["organiser.key"], "--out", f["signed.txt"]],
         ["Cannot sign the roster. {reason}"] = f => SignLine(f, "Cardio"),
         ["--address {text} is not NAME=URL or NAME=URL,PEER-URL."] = f => [.. SignLine(f, "cardio"), "--address", "hub"],
     };
