@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using DemoFl.Consent;
 using DemoFl.Learning;
@@ -48,12 +49,14 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     /// <summary>What a round of another subject is answered from, likewise checked.</summary>
     public async Task<ReadOnlyMemory<byte>> FetchContentAsync(RoundOrder spec, CancellationToken cancellation)
     {
-        var (content, known) = (new MemoryStream(), _known);
+        // A log is extended in place, because copying it in every round would take quadratic time. Only one download may do that.
+        var known = Interlocked.Exchange(ref _known, null);
+        var content = new ArrayBufferWriter<byte>();
         await FetchAsync(spec, known, (piece, at) =>
         {
-            if (at > 0 && content.Length == 0)
+            if (at > 0 && content.WrittenCount == 0)
             {
-                content.Write(known!.Bytes.AsSpan(0, (int)at));
+                content = known!.Buffer;
             }
 
             if (piece.Length > WireLimits.MaxContentBytes - at)
@@ -63,8 +66,8 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
             content.Write(piece);
         }, cancellation);
-        byte[] bytes = content.ToArray();
-        _known = bytes.Length > 0 ? new KnownContent(bytes, spec.Content) : null;
+        var bytes = content.WrittenMemory;
+        _known = bytes.Length > 0 ? new KnownContent(content, bytes, spec.Content) : null;
         return bytes;
     }
 
@@ -103,7 +106,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
                 received = known is not null && header.Offset == (ulong)known.Bytes.Length
                     ? known.Bytes.Length
                     : throw new WireFormatException("The model download starts at an unexpected offset.");
-                hash.AppendData(known.Bytes);
+                hash.AppendData(known.Bytes.Span);
             }
 
             var piece = call.ResponseStream.Current.Piece;
@@ -191,5 +194,5 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         return stream.WriteInTimeAsync(frame, cancellation);
     }
 
-    private sealed record KnownContent(byte[] Bytes, Hash256 Hash);
+    private sealed record KnownContent(ArrayBufferWriter<byte> Buffer, ReadOnlyMemory<byte> Bytes, Hash256 Hash);
 }
