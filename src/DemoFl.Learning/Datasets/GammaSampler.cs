@@ -1,6 +1,7 @@
 namespace DemoFl.Learning;
 
 /// <summary>Draws from the gamma and the Dirichlet distribution.</summary>
+/// <remarks>The partitions of stored runs depend on these exact draws, which Math.NET does not promise to repeat.</remarks>
 internal static class GammaSampler
 {
     /// <summary>So many proportions from the symmetric distribution.</summary>

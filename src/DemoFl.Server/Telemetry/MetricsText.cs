@@ -8,6 +8,7 @@ namespace DemoFl.Relay.Telemetry;
 /// What the meters of this process measure, in Prometheus' text format: DemoFl's own and the runtime's. Names, units and suffixes are those that OpenTelemetry
 /// gives them for Prometheus, so that it does not matter whether they come from here or through a Collector. Listens from <see cref="Begin"/> on. Thread-safe.
 /// </summary>
+/// <remarks>OpenTelemetry's Prometheus exporter has no stable release.</remarks>
 internal sealed class MetricsText : IDisposable
 {
     /// <summary>The format's own media type; it is UTF-8.</summary>
