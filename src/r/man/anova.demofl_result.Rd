@@ -14,7 +14,8 @@ Tests each model against the one before it, without asking the sites again.
 \details{
 The models need the same family, outcome, filter, weights, offset, strata, sites and rows. If the larger one has a column with blanks, name
 it in the job key \code{complete} of both. Each term of the smaller model has to be in the larger one, possibly as a spline or a factor.
-Robust errors and random intercepts are refused; their Wald tests are in the result's \code{tables}.
+Models with robust errors, random intercepts or imputations are refused, and so are quasi-Poisson and negative binomial models.
+\code{\link[=drop1.demofl_result]{drop1}} tests their terms.
 
 The questions of one plan read the same tables, and rehearsals are compared by their tables' checksums. Of two jobs on a service, a table
 that has changed in between is noticed only if that changes the number of rows, or the deviance of the model without terms.

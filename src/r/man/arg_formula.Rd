@@ -29,8 +29,8 @@ arg_unchecked()
 \details{
 \code{arg_formula} takes one formula as text, which can call only functions such as \code{log}, \code{I} and \code{factor}. The function
 gets the node's own rendering of it. \code{arg_column} takes plain names of columns, and any name that the sites' own tables have.
-\code{arg_category} takes plain names of categories. A plain name has up to 64 letters, digits, dots and underscores.
-\code{arg_unchecked} takes anything, and the owners are told that a text in it could be code.
+\code{arg_category} takes plain names of categories. A plain name has up to 64 letters, digits, dots and underscores, and is no
+keyword. \code{arg_unchecked} takes anything, and the owners are told that a text in it could be code.
 }
 \value{A declaration.}
 \examples{

@@ -20,6 +20,10 @@ narrows every question.
 
 \code{derive} takes a named list of expressions, \code{questions} a named list of lists of keys, \code{family} one of R's families,
 \code{schema} a file or a list, \code{fitted} a file or a result, and \code{project} a \link[=propose_project]{project} or its name.
+\code{at} also takes a named list, as in \code{at = list(arm = c("control", "drug"), age = 60)}.
+
+A Cox model with \code{weights} needs \code{robust = TRUE} or \code{robust = FALSE}, unless it has \code{cluster()} or the weights are a
+column of integers in the schema.
 }
 \section{Conditions}{
 Errors have the class \code{demofl_error} and an \code{exit_code}: 1 for a failed job, 2 for wrong input, 3 for a refusal, and 4 for a

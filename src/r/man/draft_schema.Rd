@@ -22,6 +22,6 @@ An ambiguous column gets a \code{question}, and gives a warning until you answer
 
 An ordered factor gets \code{categoriesOrdered}. The attributes \code{label} and \code{units}, as haven, Hmisc and REDCap's exports set
 them, become the \code{title} and \code{unit}. If haven's value labels cover all values of a column, its codes become categories with those
-labels. Its declared missing values become \code{missingValues}; of a range that is wider than 20, only those with a label are listed.
+labels. Its declared missing values become \code{missingValues}, and a range of them becomes \code{missingRanges}.
 }
 \value{The schema as a list, which the job key \code{schema} takes.}

@@ -15,7 +15,8 @@ Gives the test of each term that no interaction contains, without asking the sit
 \item{\dots}{Not used.}
 }
 \details{
-Linear and quasi-Poisson models have F tests, and the others have likelihood-ratio tests. Robust errors, random intercepts and imputations
-have Wald tests instead. The table's heading names the test.
+Linear and quasi-Poisson models have F tests, and the others have likelihood-ratio tests. Models with robust errors, propensity weights,
+random intercepts, competing events or imputations have Wald tests instead. The table's heading names the test. Only a model of at most 20
+coefficients has an F or likelihood-ratio test of each term.
 }
 \value{A table of class \code{anova}.}

@@ -31,7 +31,8 @@ These methods, and with them \code{AIC} and \code{BIC}, give what \code{lm}, \co
 \details{
 As in R, \code{nobs} of a Cox model counts its events, and its deviance and residual degrees of freedom are \code{NULL}. The degrees of
 freedom of \code{logLik} include variances and the intercepts of strata. A linear model with a random intercept has its restricted
-log-likelihood.
+log-likelihood. That of a quasi-Poisson model or of imputed rows is \code{NA}. A model with a random intercept or imputations has no
+deviance or residual degrees of freedom.
 
 \code{glm} rounds the weights of a logistic model in its log-likelihood, and DemoFl does not. \code{logLik} therefore gives the warning
 \code{weights-not-rounded}, unless the weights are a column of integers, or the outcome is written with \code{cbind}.

@@ -2,7 +2,8 @@
 \alias{plot.demofl_result}
 \title{Plot curves or a forest}
 \description{
-Draws survival curves, curves of cumulative incidence, or a model's ratios or coefficients with their 95 \% confidence intervals.
+Draws survival curves, curves of cumulative incidence or of standardised risks, or a model's ratios or coefficients with their 95 \%
+confidence intervals.
 }
 \usage{
 \method{plot}{demofl_result}(x, question = NULL, conf.int = NULL, col = NULL,
@@ -18,8 +19,8 @@ Draws survival curves, curves of cumulative incidence, or a model's ratios or co
 \item{legend}{Whether several curves get a legend.}
 \item{fun}{With \code{"event"}, survival curves show the probability of the event, as for \code{survfit}.}
 \item{names}{The names of the coefficients, as for \code{\link{coef.demofl_result}}.}
-\item{at.risk}{Whether the numbers at risk stand beneath the curves.}
-\item{which}{\code{"curves"} or \code{"forest"}, for a result that has both. The default is the forest for a model, and otherwise the curves.}
+\item{at.risk}{Whether the numbers at risk stand beneath the curves. Standardised risks have none.}
+\item{which}{\code{"curves"} or \code{"forest"}, for a result that has both. The default is the forest, unless you give \code{fun}.}
 \item{\dots}{Arguments of \code{plot.default}, such as \code{xlim}, \code{xlab} and \code{main}.}
 }
 \value{Invisibly, a data frame of the estimates and intervals that were drawn.}

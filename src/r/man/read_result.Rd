@@ -31,7 +31,8 @@ read_result(folder)
 \item{\dots}{Required by the generic functions.}
 }
 \details{
-Intervals are Wald intervals, as from \code{confint.default}, and use the t distribution for a linear model without a random intercept.
+Intervals are Wald intervals, as from \code{confint.default}, and use the t distribution wherever the summary has t tests: for a linear
+model without a random intercept, a quasi-Poisson model without robust errors, and a model of imputed rows.
 \code{coef(summary(x))} is the matrix of estimates and tests, and \code{summary(x)$conf.int} has a model's ratios with their intervals.
 }
 \value{
@@ -46,5 +47,6 @@ A result is a list with these elements:
 }
 \seealso{
 \code{\link{logLik.demofl_result}}, \code{\link{predict.demofl_result}}, \code{\link{update.demofl_result}},
-\code{\link{anova.demofl_result}}, \code{\link{plot.demofl_result}}, \code{\link{tidy.demofl_result}}
+\code{\link{anova.demofl_result}}, \code{\link{drop1.demofl_result}}, \code{\link{plot.demofl_result}},
+\code{\link{tidy.demofl_result}}, \code{\link{survfit.demofl_result}}
 }

@@ -24,6 +24,6 @@ The intervals are Wald intervals, whereas broom profiles the likelihood of a \co
 \code{robust.se}, and no \code{std.error}.
 
 A figure that the result lacks is \code{NA}: a Cox model's score tests and concordance, and the null deviance, R squared and F test of a
-regression with \code{strata()}.
+regression with \code{strata()}. For a model of imputed rows, \code{glance} has only \code{nimp} and \code{nobs}.
 }
 \value{A tibble with a row for each coefficient, or with one row for the model.}
