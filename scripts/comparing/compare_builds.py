@@ -8,7 +8,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from time_install import CHECKOUT, RELEASE_7, commit_of, fresh_clone, seconds_of
+from time_install import CHECKOUT, RELEASE_8, commit_of, fresh_clone, seconds_of
 
 READY_TO_RUN = b"RTR\0"
 """The signature in an assembly that is compiled ahead of time."""
@@ -40,9 +40,9 @@ class Build:
 
 
 def last_release(candidate: str) -> str:
-    """The nearest version tag before the candidate. The releases up to 0.7.0 have no tags."""
+    """The nearest version tag before the candidate. The releases up to 0.8.0 have no tags."""
     describe = ["git", "describe", "--tags", "--abbrev=0", "--match=v[0-9]*", f"{candidate}^"]
-    return subprocess.run(describe, cwd=CHECKOUT, capture_output=True, text=True).stdout.strip() or RELEASE_7
+    return subprocess.run(describe, cwd=CHECKOUT, capture_output=True, text=True).stdout.strip() or RELEASE_8
 
 
 def build_of(name: str, program: Path | None, cache: Path) -> Build:

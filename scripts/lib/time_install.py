@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-RELEASE_7 = "a5505a11"
+RELEASE_8 = "f039c97b"
 REPEATS = 5
 """Runs of an installed program, of which the median counts."""
 
@@ -100,7 +100,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="scripts/time-install", description=__doc__)
     parser.add_argument("--only", choices=measures, help="time only this one")
     parser.add_argument("--pairs", type=int, default=1, help="pairs of each; the commits take turns to go first (default: 1)")
-    parser.add_argument("--baseline", default=RELEASE_7, metavar="COMMIT", help=f"(default: {RELEASE_7})")
+    parser.add_argument("--baseline", default=RELEASE_8, metavar="COMMIT", help=f"(default: {RELEASE_8})")
     options = parser.parse_args()
     if options.pairs < 1:
         parser.error("--pairs needs 1 or more")
