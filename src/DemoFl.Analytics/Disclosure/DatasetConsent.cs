@@ -125,11 +125,12 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     }
 
     /// <summary>Asks again about a plan that now reveals more than its owner was told.</summary>
+    /// <param name="plan">The request with the further findings.</param>
+    /// <param name="cause">Begins the analyst's reason, as "after other answers" does.</param>
     /// <returns>The refusal; null if the plan's project accepts the new findings.</returns>
     /// <exception cref="NoAnswerException">The job waits for the owner.</exception>
-    public string? AskAgain(Ask plan, bool lacksSites = false)
+    public string? AskAgain(Ask plan, string cause)
     {
-        string cause = lacksSites ? "without the missing sites" : "after other answers";
         string reason = source.Project is null ? $"{cause}, the plan needs approval again" : $"{cause}, the question reveals more";
         var section = SectionOf(plan, reason) with { Ask = plan };
         if (Gate.DecideInRound(section).Blocking is not { } objection)

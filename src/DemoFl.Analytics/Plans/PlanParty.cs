@@ -223,7 +223,8 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         bool hasNews = isStart || _openPairs is not [] || others != (_otherAnswers ?? others);
         var review = new PlanReview(Offer, dataset, cancellation) { HiddenPairs = isStart ? null : _hiddenPairs };
         var request = hasNews ? review.RevealsMore() : null;
-        if (request is not null && dataset.Consent.AskAgain(request, lacksSites: Offer.Missing is not []) is { } refusal)
+        string cause = Offer.Missing is [] ? "after other answers" : "without the missing sites";
+        if (request is not null && dataset.Consent.AskAgain(request, cause) is { } refusal)
         {
             return refusal;
         }
@@ -327,7 +328,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
     private void RequireApprovalOf(string finding, Func<PlanReview, Ask?> withFinding)
     {
         var request = Offer.NeedsApproval ? withFinding(new PlanReview(Offer, source(), CancellationToken.None)) : null;
-        if (request is not null && source().Consent.AskAgain(request) is not null)
+        if (request is not null && source().Consent.AskAgain(request, $"because {finding}") is not null)
         {
             throw new UnapprovedException($"{finding}, which the approval did not mention; {request.HowToApprove}");
         }
