@@ -158,7 +158,7 @@ public sealed class JobQueueTests : IDisposable
             error.TrimEnd().Split('\n')[^1]
         );
         Assert.Contains("every site refuses the job; a, b, c (refused: it has no dataset 'other')", error, StringComparison.Ordinal);
-        Assert.Contains("running: every site refuses", await AskAsync("job show 1"), StringComparison.Ordinal);
+        Assert.Contains("waiting: every site refuses", await AskAsync("job show 1"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,7 +11,9 @@ internal static class JobText
 
     public static string JsonOf(JobEntry job) => Formatter.Format(job);
 
-    public static string StateOf(JobEntry job) => job.State.ToString().ToLowerInvariant();
+    /// <summary>To the queue, a job that has the turn is running even while it waits for its sites.</summary>
+    public static string StateOf(JobEntry job) =>
+        job is { State: JobState.Running, Waiting: not "" } ? "waiting" : job.State.ToString().ToLowerInvariant();
 
     /// <summary>Why the job ended, or why it waits.</summary>
     public static string ReasonOf(JobEntry job) => job.Reason.Length > 0 ? job.Reason : job.Waiting;
