@@ -46,9 +46,8 @@ internal sealed class JobHolds(AnswerGate gate)
     /// <summary>Sets a job's hold and returns whether its message is new.</summary>
     public bool Set(JobOffer offer, Holdup holdup, string message, int connection)
     {
-        // A reason is recorded once, however often the node tries again.
-        var same = Array.Find(Snapshot(), entry => entry.Run == offer.Run && entry.Permit.Reason == holdup.Told);
-        var permit = same?.Permit ?? Permit.ForHold(gate, offer.Run, offer.Brief.Number, holdup.Told);
+        // Every job begins with a read. That notice depends on no row, and is no refusal for the node log.
+        var permit = holdup == Holdup.Loading ? null : PermitOf(offer, holdup.Told);
         lock (_gate)
         {
             _holds.Remove(offer.Brief.Number, out var before);
@@ -73,6 +72,13 @@ internal sealed class JobHolds(AnswerGate gate)
 
     public void RemoveLifted() => Remove(Snapshot().Where(e => e.Holdup.IsLifted?.Invoke() == true));
 
+    /// <summary>A reason is recorded once, however often the node tries again.</summary>
+    private Permit PermitOf(JobOffer offer, string reason)
+    {
+        var same = Array.Find(Snapshot(), entry => entry.Run == offer.Run && entry.Permit?.Reason == reason);
+        return same?.Permit ?? Permit.ForHold(gate, offer.Run, offer.Brief.Number, reason);
+    }
+
     private void Remove(IEnumerable<Entry> entries)
     {
         foreach (var entry in entries)
@@ -96,14 +102,14 @@ internal sealed class JobHolds(AnswerGate gate)
         }
     }
 
-    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, Permit Permit, string Message, int Connection)
+    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, Permit? Permit, string Message, int Connection)
     {
         public bool IsFinal { get; init; }
 
         public JobHold ToWire()
         {
-            Permit.Require(Payload.Reason, Run, round: default);
-            return NodeReports.Hold(Job, Holdup.Kind, Permit.Reason, IsFinal, Holdup.IsQueued);
+            Permit?.Require(Payload.Reason, Run, round: default);
+            return NodeReports.Hold(Job, Holdup.Kind, Permit?.Reason ?? Holdup.Loading.Told, IsFinal, Holdup.IsQueued);
         }
     }
 }
