@@ -50,6 +50,7 @@ internal sealed class NodeLoop : IDisposable
     private (bool Succeeded, string Reason)? _outcome;
     private bool _suspended;
     private bool _hasToldOfSeenRows;
+    private bool _wasLastRoundAborted;
 
     public NodeLoop(
         NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
@@ -131,6 +132,7 @@ internal sealed class NodeLoop : IDisposable
                 await StepAsync(item, ended.Token);
                 Renew();
                 LeaveIfQueued();
+                LeaveIfOwnerIsAsked();
                 await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);
             }
 
@@ -200,6 +202,18 @@ internal sealed class NodeLoop : IDisposable
         {
             _suspended = true;
             RejoinsBecause = "the job's code waits in the cluster's queue";
+        }
+    }
+
+    /// <summary>
+    /// Of several sites that ask their owners in one round, the first to leave aborts it before the others have declined. They must leave
+    /// too, or the server would hear neither of their requests nor of a denial.
+    /// </summary>
+    private void LeaveIfOwnerIsAsked()
+    {
+        if (_wasLastRoundAborted && !_rounds.IsOpen && _outcome is null && _options.Jobs?.TakeWait() is { } wait)
+        {
+            throw wait;
         }
     }
 
@@ -410,6 +424,7 @@ internal sealed class NodeLoop : IDisposable
                 _subjects.Of(m.Spec)?.Committed(m.Spec, m.Commit.Parties, m.Commit.Totals);
                 break;
             case NodeEffect.Report m:
+                _wasLastRoundAborted = m.Event is NodeEvent.RoundEnded end ? end.AbortReason is not null : _wasLastRoundAborted;
                 Log.Happened(_logger, _options.Name, m.Event);
                 _observer.On(_options.Name, m.Event);
                 break;

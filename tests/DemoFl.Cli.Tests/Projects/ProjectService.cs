@@ -63,6 +63,9 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     /// <summary>Every request that waits for an owner.</summary>
     public ShownRequest[] Pending => [.. Sites.SelectMany(RequestsAt).Where(request => request.IsPending)];
 
+    /// <summary>Called from a node's loop, with its name.</summary>
+    public Action<string, NodeEvent>? Observe { get; set; }
+
     private bool HasRelativePaths { get; init; }
 
     /// <param name="sites">The number of sites with a node.</param>
@@ -206,7 +209,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         File.Move(Folder["next"], Folder["north.csv"], overwrite: true);
     }
 
-    public void On(string node, NodeEvent happened) { }
+    public void On(string node, NodeEvent happened) => Observe?.Invoke(node, happened);
 
     public async ValueTask DisposeAsync()
     {

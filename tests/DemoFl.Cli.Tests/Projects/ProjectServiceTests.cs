@@ -3,6 +3,7 @@ using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Cli.Tests.Projects;
@@ -82,6 +83,37 @@ public sealed class ProjectServiceTests
 
         await service.ResultAsync(job);
         Assert.All(service.Sites, site => Assert.Equal(lacking == 3 ? 2 : 1, service.RequestsAt(site).Length));
+    }
+
+    [Fact]
+    public async Task Question_SiteAsksItsOwnerAfterAnotherHasLeftTheRound_FailsAtHerDenial()
+    {
+        await using var service = await ProjectService.StartAsync();
+        var young = ProjectService.AgesAt("south").Select((age, row) => $"{Math.Min(age, 68)},{row},no");
+        File.WriteAllLines(service.Folder["south.csv"], ["age,dose,died", .. young]);
+        await service.ApproveAsync();
+        await service.EndOfAsync(job: 1);
+        FileStream? held = null;
+        service.Observe = DelayNorth;
+
+        uint job = await service.SubmitAsync([.. Doses, "where=age > 70"]);
+        await service.UntilWaitingAsync(job, "east, north (it waits for its owner's approval: because few sites have a group");
+        service.RequestsAt("north").Single(request => request.IsPending).Decide(RequestState.Denied);
+
+        await service.FailureAsync(job, "north (refused: its owner has denied the question");
+        var (log, _) = await NodeLogCommand.Create().RunAsync("--name", "north", "--state", service.Folder["north"]);
+        Assert.Contains("told: its owner has denied the question", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("reading its dataset", log, StringComparison.Ordinal);
+
+        // The fourth round finds the subgroup. The lock then keeps north from filing its request until the fifth is aborted.
+        void DelayNorth(string node, NodeEvent happened)
+        {
+            if (node == "north" && happened is NodeEvent.RoundEnded { Round.Value: var round })
+            {
+                held?.Dispose();
+                held = round == 4 ? OwnerBook.AcquireLock(service.RequestsAt(node)[0].Place.Folder) : null;
+            }
+        }
     }
 
     [Fact]
