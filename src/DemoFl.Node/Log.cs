@@ -18,7 +18,8 @@ internal static partial class Log
     [LoggerMessage(104, LogLevel.Warning, "{Name}: a message from {Sender} was dropped: {Reason}")]
     public static partial void Dropped(ILogger logger, string name, NodeId sender, string reason);
 
-    [LoggerMessage(105, LogLevel.Warning, "{Name}: a message to {Receiver} came back: not connected, or its queue is full")]
+    /// <summary>No warning, because a leader also leaves to wait for its owner. A round that suffers from it says so.</summary>
+    [LoggerMessage(105, LogLevel.Information, "{Name}: a message to {Receiver} came back: not connected, or its queue is full")]
     public static partial void CameBack(ILogger logger, string name, NodeId receiver);
 
     [LoggerMessage(106, LogLevel.Warning, "{Name}: no key agreement with slot {Slot}: {Reason}")]
