@@ -43,12 +43,6 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     /// <summary>The timestamp of the last look at which the run lacked neither nodes nor keys, or else of the turn's start.</summary>
     private long _lastProgress = clock.GetTimestamp();
 
-    /// <summary>The sites that waited for their owners at the last look that lacked nodes.</summary>
-    private int _undecided;
-
-    /// <summary>The timestamp of the last look at which their number had fallen; null before that.</summary>
-    private long? _lastDecision;
-
     public TurnNodes Nodes { get; } = new(job);
 
     /// <summary>Whether a round was committed in this turn.</summary>
@@ -193,8 +187,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
 
         bool isGatheringAgain = job.Rules.GathersOnResume && !state.HasAdvanced;
         bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
-        bool followsDecision = FollowsDecision(account);
-        bool isInGrace = expectsNode && (state.Stalled < JobSchedule.Grace || followsDecision);
+        bool isInGrace = expectsNode && state.Stalled < JobSchedule.Grace;
         bool isBlocked = !isInGrace && !IsRejoining(state, shortage);
 
         // The machine starts its timers at its first input, which after a restart is the first node.
@@ -215,17 +208,6 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             IsBlocked = isBlocked,
             Refusal = FinalRefusal(account, run),
         };
-    }
-
-    /// <summary>
-    /// Whether an owner has just decided. Her node needs a moment to join, and a job that yielded meanwhile would wait for its next retry.
-    /// </summary>
-    private bool FollowsDecision(WaitAccount account)
-    {
-        int undecided = account.Sites.Count(site => site.Cause == JobWait.Approval);
-        _lastDecision = undecided < _undecided ? clock.GetTimestamp() : _lastDecision;
-        _undecided = undecided;
-        return _lastDecision is { } decided && clock.GetElapsedTime(decided) < JobSchedule.Grace;
     }
 
     /// <summary>The final refusals, if they leave too few of the job's sites. Only training that has begun can do with its k-min.</summary>
