@@ -352,8 +352,8 @@ internal sealed class NodeLoop : IDisposable
                 break;
             case NodeEffect.Tell { Message: NodeMessage.Declined declined }:
                 _rounds.CancelPrefetch();
-                await _outage.NoteAsync(new Decline(declined.Cause, declined.Reason), cancellation);
                 var permit = Permit.ForDecline(NodeGate.Of(_options), _session.Run, declined.Round, declined.Reason);
+                await _outage.NoteAsync(new Decline(declined.Cause, permit.Reason), cancellation);
                 await _session.DeclineAsync(permit, declined.Round, declined.Cause);
                 break;
             case NodeEffect.Tell m:
