@@ -20,9 +20,10 @@ internal static class DisclosurePage
         | code on a [data service](../guides/data-services.md) | the code's results | your review of the code, and the account's rights |
         | a job with an epsilon, which is level `dp` | noisy sums | differential privacy, within your privacy budget |
 
-        The server also sees who takes part, who refuses, and how long each takes. Without a server, the coordinating institution has that
-        role. Your [policy](../operate/data-owners.md#write-a-policy) sets the tasks and [levels](../concepts/protection-levels.md) that
-        you accept. The [threat model](../concepts/threat-model.md) has the assumptions and the known gaps.
+        The server also sees who takes part, who refuses, and how long each takes. In a plan or a project, it sees how many sites have
+        rows in each compared group. Without a server, the coordinating institution has that role. Your
+        [policy](../operate/data-owners.md#write-a-policy) sets the tasks and [levels](../concepts/protection-levels.md) that you accept.
+        The [threat model](../concepts/threat-model.md) has the assumptions and the known gaps.
 
         ## Who can read your own answer
 

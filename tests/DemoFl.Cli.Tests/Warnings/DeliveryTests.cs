@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text;
+using System.Text.RegularExpressions;
 using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Cli.Tests.Warnings;
@@ -121,7 +123,7 @@ public sealed class DeliveryTests : IDisposable
             Take("json", ListIn(await json.SucceededAsync()));
             TakeRecords((await json).Error);
             TakeReport($"hub/jobs/{index + 1:0000}");
-            Take("console", ListIn(await service.ConsoleAsync(index + 1)));
+            TakeConsole(await service.ConsoleAsync(index + 1));
         }
 
         // A node warns again in each further job.
@@ -206,6 +208,14 @@ public sealed class DeliveryTests : IDisposable
     private void Take(string reader, IEnumerable<Diagnostic> diagnostics) => Take(reader, string.Join('\n', diagnostics));
 
     private void TakeRecords(string error) => Take("records", error.Split('\n').Select(DiagnosticLine.Parse).OfType<Diagnostic>());
+
+    /// <summary>The console shows a result's page, and above it the diagnostics that the page lacks.</summary>
+    private void TakeConsole(string json)
+    {
+        string page = (string?)JsonNode.Parse(json)!["page"] ?? "";
+        Take("console", ListIn(json));
+        Take("console", WebUtility.HtmlDecode(Regex.Replace(page, "<[^>]*>", "")));
+    }
 
     private void TakeReport(string folder)
     {
