@@ -82,6 +82,7 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, narrow work, amend, approve, training, ages", "-+"),
         ("propose, approve, narrow columns questions, amend modest, approve, amend, approve, doses, ages, curves", "-+-"),
         ("propose, approve, training slow, grow, continue, training", "--"),
+        ("propose, approve, ages, touch, amend, approve, doses, accept, resume", "+-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });
