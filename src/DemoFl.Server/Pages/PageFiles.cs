@@ -37,7 +37,9 @@ internal sealed class PageFiles
     public static Task WriteAsync(HttpContext http, string path, byte[] content, string policy = ContentSecurityPolicy)
     {
         var headers = http.Response.Headers;
-        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (policy, "nosniff", "no-cache");
+        headers.ContentSecurityPolicy = policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers.CacheControl = "no-cache";
         (headers["Referrer-Policy"], headers["Cross-Origin-Resource-Policy"]) = ("no-referrer", "same-origin");
         (http.Response.ContentType, http.Response.ContentLength) = (Types[Path.GetExtension(path)], content.Length);
         return HttpMethods.IsHead(http.Request.Method) ? Task.CompletedTask : http.Response.Body.WriteAsync(content).AsTask();

@@ -24,7 +24,7 @@ internal sealed record FederationPlan
     /// <summary>Whether the chaos trainer's updates are clipped; otherwise a single server averages them exactly, as by default.</summary>
     public bool Clips { get; init; } = true;
 
-    /// <summary>Whether the job sets <c>on-party-lost: continue</c>. Otherwise eight nodes are summed in two groups, as by default.</summary>
+    /// <summary>Whether the job sets <c>on-party-lost: continue</c>. Otherwise eight nodes are summed in two groups.</summary>
     public bool Continues { get; init; }
 
     /// <summary>Job settings above those that the harness chooses.</summary>

@@ -99,7 +99,8 @@ internal sealed class DiskFull : IScenario
         var refused = await federation.ServerSaysAsync(from, "refused", cancellation);
         run.Findings.Require(federation.NameOf(refused.Text("node")) == node, $"{federation.NameOf(refused.Text("node"))} sits out, \"{refused.Text("reason")}\"");
         var commits = await federation.CommitsAsync(5, refused.Index, cancellation);
-        run.Findings.Require(commits.Skip(1).All(c => c.Summed() == federation.SummedWithoutOne), $"{commits.Count} rounds committed without it");
+        bool isLeftOut = commits.Skip(1).All(c => c.Summed() == federation.SummedWithoutOne);
+        run.Findings.Require(isLeftOut, $"{commits.Count} rounds committed without it");
         run.Findings.Require(!federation.Of(node).Completion.IsCompleted, "its process stays");
 
         disk.Free();

@@ -69,7 +69,8 @@ internal sealed class ExpiredCertificate : IScenario
 
     private static async Task<IReadOnlyList<ChaosResult>> NodesAsync(Workshop workshop, TestAuthority authority, CancellationToken cancellation)
     {
-        var plan = new FederationPlan { Continues = true, Trust = ["--federation-key", authority.File], Job = new Dictionary<string, string> { ["parties"] = "7" } };
+        var job = new Dictionary<string, string> { ["parties"] = "7" };
+        var plan = new FederationPlan { Continues = true, Trust = ["--federation-key", authority.File], Job = job };
         await using var federation = await ProcessFederation.PrepareAsync(workshop, plan);
         (string late, string early) = (federation.Nodes[^2], federation.Nodes[^1]);
         foreach (string node in federation.Nodes.Except([late, early]))
