@@ -54,6 +54,14 @@ internal sealed class BlockFit(RegressionFamily family, int capacity, Noncanonic
         var effects = ColumnMath.Vectors(predictor);
         var one = Vector<double>.One;
         var zero = Vector<double>.Zero;
+
+        // The smaller odds and their logarithms wait in the arrays of the results. ColumnMath.Exp says why they are not vectors.
+        for (int row = 0; row < outcome.Length; row++)
+        {
+            _weights[row] = Math.Exp(-Math.Abs(predictor[row]));
+            _deviances[row] = Math.Log(1 + _weights[row]);
+        }
+
         for (int i = 0; i < targets.Length; i++)
         {
             if (Vector.GreaterThanAny(targets[i] * (one - targets[i]), zero))
@@ -61,15 +69,15 @@ internal sealed class BlockFit(RegressionFamily family, int capacity, Noncanonic
                 return i * Vector<double>.Count;
             }
 
-            var distance = Vector.Abs(effects[i]);
-            var small = Vector.Exp(-distance);
+            int row = i * Vector<double>.Count;
+            var small = new Vector<double>(_weights, row);
             var likely = one / (one + small);
             var unlikely = small * likely;
             var isEvent = Vector.GreaterThan(targets[i], zero);
             var isUnlikely = ~(isEvent ^ Vector.LessThan(effects[i], zero));
             var miss = Vector.ConditionalSelect(isUnlikely, likely, unlikely);
-            var deviance = 2 * (Vector.Log(one + small) + Vector.ConditionalSelect(isUnlikely, distance, zero));
-            int row = i * Vector<double>.Count;
+            var excess = Vector.ConditionalSelect(isUnlikely, Vector.Abs(effects[i]), zero);
+            var deviance = 2 * (new Vector<double>(_deviances, row) + excess);
             Vector.ConditionalSelect(isEvent, miss, -miss).CopyTo(_residuals, row);
             (unlikely * likely).CopyTo(_weights, row);
             deviance.CopyTo(_deviances, row);

@@ -44,17 +44,11 @@ internal static class ColumnMath
         }
     }
 
+    /// <remarks>Vector.Exp and Vector.Log are not inlined, and are far slower than this until the runtime has optimised them.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Exp(ReadOnlySpan<double> x, Span<double> result)
     {
-        var values = Vectors(x);
-        var powers = MemoryMarshal.Cast<double, Vector<double>>(result)[..values.Length];
-        for (int i = 0; i < values.Length; i++)
-        {
-            powers[i] = Vector.Exp(values[i]);
-        }
-
-        for (int i = values.Length * Vector<double>.Count; i < x.Length; i++)
+        for (int i = 0; i < x.Length; i++)
         {
             result[i] = Math.Exp(x[i]);
         }
