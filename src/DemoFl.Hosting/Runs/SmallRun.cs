@@ -12,8 +12,11 @@ internal static class SmallRun
     /// <summary>The limit if every party has a running trainer. Their nodes hold no data, and mostly wait.</summary>
     internal const int MaxTrainers = 1_000;
 
-    /// <summary>The limit for the parties' tables and the start model together.</summary>
-    internal const long MaxBytes = 4 << 20;
+    /// <summary>The limit for the parties' tables together. Beyond it, starting processes is under a tenth of a study's time.</summary>
+    internal const long MaxTableBytes = 256 << 20;
+
+    /// <summary>The limit for the start model, whose copies every round allocates in each node.</summary>
+    internal const long MaxModelBytes = 4 << 20;
 
     public static bool FitsOneProcess(JobValues job, RunOptions options)
     {
@@ -38,7 +41,12 @@ internal static class SmallRun
             return false;
         }
 
-        long bytes = File.Exists(job.Start) ? new FileInfo(job.Start).Length : 0;
+        if (File.Exists(job.Start) && new FileInfo(job.Start).Length > MaxModelBytes)
+        {
+            return false;
+        }
+
+        long bytes = 0;
         foreach (var party in options.Parties.Where(party => party.Trainer is null))
         {
             if (SizeOf(party.Data) is not { } size)
@@ -49,7 +57,7 @@ internal static class SmallRun
             bytes += size;
         }
 
-        return bytes <= MaxBytes;
+        return bytes <= MaxTableBytes;
     }
 
     /// <summary>Null for a folder, a query or generated data, and for an invalid dataset, which its node reports.</summary>

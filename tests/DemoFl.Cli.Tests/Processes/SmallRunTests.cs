@@ -52,7 +52,10 @@ public sealed class SmallRunTests : FolderTests
         Assert.True(SmallRun.FitsOneProcess(job, options));
         Assert.False(SmallRun.FitsOneProcess(job, options with { Spares = 1 }));
         Assert.False(SmallRun.FitsOneProcess(job, options with { HttpPort = 0 }));
-        File.WriteAllBytes(parties[0].Data, new byte[SmallRun.MaxBytes]);
+        using var table = File.OpenWrite(parties[0].Data);
+        table.SetLength(100_000_000);
+        Assert.True(SmallRun.FitsOneProcess(job, options));
+        table.SetLength(SmallRun.MaxTableBytes);
         Assert.False(SmallRun.FitsOneProcess(job, options));
     }
 
