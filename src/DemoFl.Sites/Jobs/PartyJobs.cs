@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using DemoFl.Analytics.BySite;
 using DemoFl.Consent;
 using DemoFl.JobCode;
@@ -19,13 +18,12 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 {
     private readonly string _name = host.NameOf(party);
 
-    /// <summary>The review of each open job of training or trees. Its data keeps it alive.</summary>
-    private readonly ConcurrentDictionary<RunId, WeakReference<TrainingReview>> _reviews = new();
-    private volatile CountedRows? _counted;
-
     /// <summary>Created at first use, because a project finds its dataset's place through this object.</summary>
-    private JobConsent Consent =>
-        LazyInitializer.EnsureInitialized(ref field, () => new JobConsent(host, _name, new PartyProjects(host, datasets, party, PlaceOf)));
+    private JobConsent Consent => LazyInitializer.EnsureInitialized(ref field, CreateConsent);
+
+    private DatasetPlaces Places => LazyInitializer.EnsureInitialized(ref field, () => new(host, datasets, party, Consent));
+
+    private RowReviews Rows => LazyInitializer.EnsureInitialized(ref field, () => new(host, datasets, party, Places));
 
     /// <summary>Supervises the code of the party's jobs. Created at first use, because it needs <see cref="Consent"/>.</summary>
     private PartyCode Code => LazyInitializer.EnsureInitialized(ref field, () => new PartyCode(host, Consent, datasets, party, logging));
@@ -52,7 +50,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         Consent.Projects.Reopen(offer);
         var budget = host.Owner.Budget;
         var calls = offer.Declaration.CallsFunctions() ? OpenCode(offer) as FunctionsJob : null;
-        var review = OpenReview(dataset, offer);
+        var review = Rows.Open(dataset, offer);
         var view = CreateView(dataset, offer) with { Calls = calls, AcceptsCloseRows = () => review?.AcceptsCloseRows() == true };
         if (TaskRegistry.Answering(offer.Declaration)?.RefusalOf(view) is { } refusal)
         {
@@ -61,7 +59,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         // Training code comes after the task's refusal, or its owner would be told to opt in to a job that cannot run here.
         var code = calls ?? OpenCode(offer);
-        var log = CreateLog(dataset, offer);
+        var log = Places.CreateLog(dataset, offer);
         var keptLog = host.KeepsBook ? log : null;
         var trainer = code is CodeRun run ? run.Trainer : dataset.TrainerFor(party, offer.Run, host.MinRows, keptLog);
         var handlers = TaskRegistry.HandlersFor(AllowedTasks(offer, view), view);
@@ -71,7 +69,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         {
             GrantOf = current => new JobGrant(current, Consent, code, BeforeAnswer),
             IsQueued = code?.IsQueued,
-            SitePlace = () => OpenSitePlace(dataset, offer, log),
+            SitePlace = () => Places.Open(dataset, offer, log),
             CodeSites = host.KeepsBook ? CodeSitesOf(code, view) : null,
             HasCodeOf = later => OpenCode(later) == code,
         };
@@ -114,7 +112,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         Consent.InOneRequest(offer, () => RequireGrants(offer));
         if (offer.HasFewerReaders)
         {
-            RecordPrivateJob(offer);
+            Places.RecordPrivateJob(offer);
         }
 
         // The parties of one process have one owner, who is told once.
@@ -186,10 +184,12 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
     /// <summary>A project's request promises the owner that changed sites wait for her, at every level.</summary>
     private static bool IsStrict(PartyDataset view) => !view.IsAudited || view.Project is not null;
 
+    private JobConsent CreateConsent() => new(host, _name, new PartyProjects(host, datasets, party, offer => Places.Of(offer)));
+
     private void RequireGrants(JobOffer offer)
     {
         Consent.Projects.RequireToJoin(offer, Consent);
-        if (TwinSectionOf(offer) is { } twins)
+        if (Rows.TwinsOf(offer) is { } twins)
         {
             Consent.RequireGrants(offer, twins);
         }
@@ -214,7 +214,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         var dataset = DatasetOf(offer);
         var training = code as CodeRun;
-        var review = ReviewOf(offer);
+        var review = Rows.Of(offer);
         Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, OfRows);
         if (offer.Terms.HasWeights && dataset is LocalDataset { IsTable: true })
         {
@@ -223,100 +223,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         training?.RequireStarted(offer);
 
-        Section? OfRows(bool needsApproval) => review?.SectionAtJoin(offer, needsApproval) ?? RowGuaranteeOf(offer, dataset);
-    }
-
-    /// <summary>Null unless the job trains on data that the node reads itself, and keeps a disclosure log of.</summary>
-    private TrainingReview? OpenReview(NodeDataset dataset, JobOffer offer)
-    {
-        foreach (var (run, _) in _reviews.Where(known => known.Key == offer.Run || !known.Value.TryGetTarget(out _)))
-        {
-            _reviews.TryRemove(run, out _);
-        }
-
-        bool makesModel = offer.Terms.HasWeights || offer.Declaration.ReadsEveryRow;
-        if (!host.KeepsBook || !makesModel || dataset is not LocalDataset { IsStored: true } local)
-        {
-            return null;
-        }
-
-        var review = new TrainingReview(local, party, host.MinRows, () => OpenSitePlace(local, offer, CreateLog(local, offer))!, offer);
-        _reviews[offer.Run] = new(review);
-        return review;
-    }
-
-    private TrainingReview? ReviewOf(JobOffer offer) =>
-        _reviews.TryGetValue(offer.Run, out var known) && known.TryGetTarget(out var review) ? review : null;
-
-    /// <summary>Null unless the job has an epsilon per row, and a person of the table has several rows.</summary>
-    /// <exception cref="Node.UnreadTableException">The table must first be read, which takes too long for a join.</exception>
-    private Section? RowGuaranteeOf(JobOffer offer, NodeDataset dataset)
-    {
-        string spec = host.Data.Specs[offer.Dataset ?? DataSettings.Unnamed];
-        if (!host.KeepsBook || offer.Terms.Noise is null or { Unit: PrivacyUnit.Owner } || !Datasets.IsTable(spec))
-        {
-            return null;
-        }
-
-        var written = dataset.LastWrite();
-        if (_counted is { } counted && counted.Run == offer.Run && counted.Written == written)
-        {
-            return counted.Section;
-        }
-
-        throw new Node.UnreadTableException(null, offer.Terms) { Work = Count };
-
-        void Count(CancellationToken cancellation)
-        {
-            try
-            {
-                var source = PlaceOf(offer);
-                var ask = RowGuarantee.AskFor(spec, source.Book, cancellation);
-                var section = ask is null ? null : new Section(source.Place, ask) { IsOutdated = () => dataset.LastWrite() != written };
-                _counted = new CountedRows(offer.Run, written, section);
-            }
-            catch (Exception e) when (Refusals.IsExpected(e))
-            {
-                throw Unreadable(e);
-            }
-        }
-    }
-
-    /// <summary>Null unless another dataset with largely the same rows has answered.</summary>
-    private Section? TwinSectionOf(JobOffer offer)
-    {
-        bool hasNoAnswers = offer.Declaration == ProjectDeclaration.Proposal;
-        if (!host.KeepsBook || hasNoAnswers || datasets.Find(offer.Dataset) is not LocalDataset { IsTable: true } table)
-        {
-            return null;
-        }
-
-        try
-        {
-            if (TwinDatasets.AskFor(table.TwinsOf(party)) is not { } ask)
-            {
-                return null;
-            }
-
-            // Level audited compares no exact answers on one table either.
-            var source = PlaceOf(offer);
-            return source.AsksOwner || offer.Terms.Noise is not null ? new Section(source.Place, ask) : null;
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            throw Unreadable(e);
-        }
-    }
-
-    private Node.NodeRefusedException Unreadable(Exception cause)
-    {
-        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
-        if (SharedLogs.IsLoss(cause))
-        {
-            holdup = holdup with { Told = DropReasons.LogLost };
-        }
-
-        return holdup.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
+        Section? OfRows(bool needsApproval) => review?.SectionAtJoin(offer, needsApproval) ?? Rows.GuaranteeOf(offer, dataset);
     }
 
     /// <summary>The job's training code or site functions; null if it has neither.</summary>
@@ -328,26 +235,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         }
 
         var dataset = datasets.Find(offer.Dataset)!;
-        return Code.Open(offer, () => OpenSitePlace(dataset, offer, CreateLog(dataset, offer)));
-    }
-
-    private PreparationLog CreateLog(NodeDataset dataset, JobOffer offer)
-    {
-        var budget = host.Owner.Budget;
-        var openBook = () => dataset.SpendingOf(party, budget)!.Book;
-        return new PreparationLog(openBook, host.MinRows)
-        {
-            Gate = Consent.GateOf(offer),
-            HasPrivateJobs = HasPrivateJobs,
-            NameOfSite = Consent.NameOf,
-        };
-    }
-
-    /// <summary>The disclosure log and the requests of a job's dataset, for a node that keeps logs.</summary>
-    private OwnerTableSource PlaceOf(JobOffer offer)
-    {
-        var dataset = datasets.Find(offer.Dataset)!;
-        return OpenSitePlace(dataset, offer, CreateLog(dataset, offer))!;
+        return Code.Open(offer, () => Places.Open(dataset, offer, Places.CreateLog(dataset, offer)));
     }
 
     private NodeDataset DatasetOf(JobOffer offer) =>
@@ -379,68 +267,20 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         return allowed;
     }
 
-    /// <summary>The record of sites lies beside a table's disclosure log, or else in the state folder. A local run keeps none.</summary>
-    private OwnerTableSource? OpenSitePlace(NodeDataset dataset, JobOffer offer, PreparationLog job)
-    {
-        if (!host.KeepsBook && !host.Stays)
-        {
-            return null;
-        }
-
-        bool isAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited;
-        if (host.KeepsBook && dataset.TableLogOf(party) is { } log)
-        {
-            // The owner's commands find a table's requests by its log, and a renamed table inherits only with it.
-            OwnerBook.Open(log.Book);
-            return PlaceAt(log.Book, Path.GetFullPath(log.Table));
-        }
-
-        return PlaceAt(TrainerBook(offer), _name);
-
-        OwnerTableSource PlaceAt(string book, string name) =>
-            job.ForJob(OwnerTableSource.WithoutRows(book) with { PlaceName = name, IsAudited = isAudited });
-    }
-
-    /// <summary>The path of the disclosure log that the state folder has for the job's dataset.</summary>
-    private string TrainerBook(JobOffer offer) => host.Owner.TrainerBookOf(_name, offer.Dataset ?? DataSettings.Unnamed);
-
-    private bool HasPrivateJobs() => File.Exists(host.Owner.PrivateJobsMark);
-
-    private void RecordPrivateJob(JobOffer offer)
-    {
-        DiagnosticSink.Report(NodeCodes.PrivateJob.Of($"job {offer.Brief.Number}", JobRequests.RecipientsOf(offer)));
-        using var oneParty = host.Owner.Gate.EnterScope();
-        if (!host.KeepsBook || HasPrivateJobs())
-        {
-            return;
-        }
-
-        try
-        {
-            DurableFile.Write(host.Owner.PrivateJobsMark, _ => { });
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            string failure = Refusals.Line(e);
-            var unwritable = new Holdup("it cannot write to its state folder") { MayPass = true };
-            throw unwritable.ToException(_name, failure.TrimEnd('.'));
-        }
-    }
-
     private PartyDataset CreateView(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
         {
             Gate = Consent.GateOf(offer),
             Filter = offer.Terms.Filter,
             MaySettle = SettleKey.IsIn(offer.Brief.Settings),
-            HasPrivateJobs = HasPrivateJobs,
+            HasPrivateJobs = Places.HasPrivateJobs,
             NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
             IsAudited = host.Owner.LevelOf(offer.Dataset) == ProtectionLevel.Audited,
             Owner = new SiteOwner(_name)
             {
                 Consents = Policy?.BySite,
-                Book = host.KeepsBook ? () => TrainerBook(offer) : null,
+                Book = host.KeepsBook ? () => Places.TrainerBook(offer) : null,
                 Gate = Consent.GateOf(offer),
                 Tell = line => host.Owner.Notifier?.Say(line),
             },
@@ -458,6 +298,4 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
 
         public void BeforeVector() => (code as CodeRun)?.Terms.EnterTable?.Invoke();
     }
-
-    private sealed record CountedRows(RunId Run, DateTime? Written, Section? Section);
 }
