@@ -4,8 +4,8 @@ namespace DemoFl.Identity;
 /// <typeparam name="T">The parsed contents.</typeparam>
 internal sealed class FollowedFile<T>
 {
-    /// <summary>The minimum interval between checks, in milliseconds.</summary>
-    private const long PollInterval = 1000;
+    /// <summary>The minimum interval between checks.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(2);
 
@@ -13,18 +13,28 @@ internal sealed class FollowedFile<T>
     private readonly string _path;
     private readonly Func<string, T> _read;
     private readonly Action<string> _complain;
+    private readonly TimeProvider _clock;
     private FileStamp _loaded;
     private FileStamp _seen;
     private T _current;
-    private long _polledAt = Environment.TickCount64;
+    private long _polledAt;
 
     /// <param name="path">The file.</param>
     /// <param name="read">Parses the file, or throws an <see cref="IdentityFileException"/>.</param>
     /// <param name="complain">Called once per invalid version of the file. The previous contents stay in use.</param>
     /// <param name="begin">An alternative parser for the first load, if the file may be missing or errors are reported differently.</param>
+    /// <param name="clock">Times the checks; null for the system's.</param>
     /// <exception cref="IdentityFileException">The first load fails.</exception>
-    public FollowedFile(string path, Func<string, T> read, Action<string> complain, Func<string, T>? begin = null)
+    public FollowedFile(
+        string path,
+        Func<string, T> read,
+        Action<string> complain,
+        Func<string, T>? begin = null,
+        TimeProvider? clock = null
+    )
     {
+        _clock = clock ?? TimeProvider.System;
+        _polledAt = _clock.GetTimestamp();
         _path = path;
         _read = read;
         _complain = complain;
@@ -39,9 +49,9 @@ internal sealed class FollowedFile<T>
         {
             lock (_gate)
             {
-                if (Environment.TickCount64 - _polledAt >= PollInterval)
+                if (_clock.GetElapsedTime(_polledAt) >= PollInterval)
                 {
-                    _polledAt = Environment.TickCount64;
+                    _polledAt = _clock.GetTimestamp();
                     Poll();
                 }
 
@@ -59,7 +69,7 @@ internal sealed class FollowedFile<T>
         var before = _seen;
         var now = FileStamp.Of(_path);
         _seen = now;
-        bool isStable = now == before || (now != default && DateTime.UtcNow - now.ChangedAt > Settled);
+        bool isStable = now == before || (now != default && _clock.GetUtcNow().UtcDateTime - now.ChangedAt > Settled);
         if (now == _loaded || !isStable)
         {
             return;

@@ -36,8 +36,10 @@ internal sealed class RosterTrust : ITrustPolicy
     /// <summary>Trusts the nodes of a roster's file as it is at each moment, give or take two seconds.</summary>
     /// <param name="path">The file.</param>
     /// <param name="complain">Told when it has changed and is no roster; the earlier one holds then.</param>
+    /// <param name="clock">Times the checks; null for the system's.</param>
     /// <exception cref="IdentityFileException">The file is missing, too large or malformed; the message names the lines.</exception>
-    public static RosterTrust Follow(string path, Action<string> complain) => new(new FollowedFile<Roster>(path, Read, complain, Roster.Load));
+    public static RosterTrust Follow(string path, Action<string> complain, TimeProvider? clock = null) =>
+        new(new FollowedFile<Roster>(path, Read, complain, Roster.Load, clock));
 
     /// <summary>True.</summary>
     public bool VouchesForKeys => true;
