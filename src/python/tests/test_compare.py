@@ -59,6 +59,7 @@ def test_the_lower_bound_is_the_sign_tests(pairs, rank):
     ([1.2] * 6 + [1.0] * 3, 9, False),
     ([1.2] * 7 + [1.0] * 2, 9, True),
     ([1.0] + [1.2] * 8, 9, True),
+    ([0.2] + [3.0] * 8, 9, True),
 ])
 def test_a_loss_is_reported_only_if_it_lasts_for_three_times_the_pairs(ratios, pairs, is_loss):
     comparison = measure_until_settled(lambda last: {"time": with_ratios(*ratios[:last])}, pairs=3)["time"]
@@ -96,17 +97,6 @@ def test_the_command_alternates_and_fails_on_a_confirmed_loss_of_a_childs_memory
     before, after, _, _, verdict = next(line for line in ended.stdout.splitlines() if "memory (MB)" in line).split()[-5:]
     assert float(after) - float(before) == pytest.approx(40, abs=2) and verdict == "LOSS"
     assert (tmp_path / "order").read_text().split() == ["baseline", "candidate", "candidate", "baseline", "baseline", "candidate"]
-
-
-@on_linux
-def test_one_disturbed_pair_does_not_hide_a_loss(compare, tmp_path):
-    disturbed = f"[ -e '{tmp_path}/disturbed' ] || {{ touch '{tmp_path}/disturbed'; sleep 2; }}"
-
-    ended = compare(disturbed, "sleep 0.5", "--only=describe")
-
-    assert len((tmp_path / "order").read_text().split()) >= 12
-    assert next(line for line in ended.stdout.splitlines() if "time (s)" in line).endswith("LOSS")
-    assert ended.returncode == 1
 
 
 @on_linux

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using DemoFl.Chaos.Network;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Chaos.Tests.Network;
 
@@ -30,47 +30,43 @@ public sealed class TcpFaultProxyTests
         Assert.Equal("back"u8.ToArray(), await ReadAllAsync(pair.Client).WaitAsync(Patience));
     }
 
-    [Fact]
-    public async Task Up_WithBandwidth_TakesAtLeastItsTimeAndLeavesTheOtherDirectionAlone()
+    [Theory]
+    [InlineData(1L, 0)]
+    [InlineData(null, 1)]
+    public async Task Up_WithBandwidthOrDelay_HoldsBytesBackAndLeavesTheOtherDirectionAlone(long? bytesPerSecond, int hours)
     {
         await using var pair = await ProxiedPair.ConnectAsync();
-        pair.Proxy.Up.BytesPerSecond = 400_000;
-        long began = Stopwatch.GetTimestamp();
+        pair.Proxy.Up.BytesPerSecond = bytesPerSecond;
+        pair.Proxy.Up.Delay = TimeSpan.FromHours(hours);
 
-        var up = ReadAsync(pair.Server, 200_000);
-        await pair.Client.SendAsync(new byte[200_000]);
-        var down = ReadAsync(pair.Client, 200_000);
-        await pair.Server.SendAsync(new byte[200_000]);
+        await pair.Client.SendAsync(new byte[4_000]);
+        var down = ReadAsync(pair.Client, 3_000_000);
+        await pair.Server.SendAsync(new byte[3_000_000]);
         await down.WaitAsync(Patience);
 
-        Assert.False(up.IsCompleted);
-        await up.WaitAsync(Patience);
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0.45, Patience.TotalSeconds);
+        Assert.Equal(0, pair.Proxy.Up.PassedBytes);
     }
 
     [Fact]
-    public async Task Up_BandwidthOfALink_IsSharedByItsConnections()
+    public async Task Pace_TwoConnectionsOfALink_ShareItsBandwidth()
     {
-        await using var pair = await ProxiedPair.ConnectAsync();
-        var (client, server) = await pair.AnotherAsync();
-        using var _ = client;
-        pair.Proxy.Up.BytesPerSecond = 400_000;
-        long began = Stopwatch.GetTimestamp();
+        var clock = new FakeTimeProvider();
+        var link = new Flow { Clock = clock, BytesPerSecond = 400_000 };
+        var first = link.PaceAsync(100_000, CancellationToken.None);
+        var second = link.PaceAsync(100_000, CancellationToken.None);
 
-        await pair.Client.SendAsync(new byte[100_000]);
-        await client.SendAsync(new byte[100_000]);
-        await Task.WhenAll(ReadAsync(pair.Server, 100_000), ReadAsync(server, 100_000)).WaitAsync(Patience);
-
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0.45, Patience.TotalSeconds);
-        server.Dispose();
+        clock.Advance(TimeSpan.FromMilliseconds(499));
+        await first.WaitAsync(Patience);
+        Assert.False(second.IsCompleted);
+        clock.Advance(TimeSpan.FromMilliseconds(1));
+        await second.WaitAsync(Patience);
     }
 
     [Fact]
-    public async Task Down_WithDelay_ArrivesLaterInOrderAndManyAtOnce()
+    public async Task Down_WithDelay_ArrivesInOrderAndManyAtOnce()
     {
         await using var pair = await ProxiedPair.ConnectAsync();
         pair.Proxy.Down.Delay = TimeSpan.FromMilliseconds(250);
-        long began = Stopwatch.GetTimestamp();
 
         // A delay holds back, it does not thin out: so many of them in a row would outlast the patience.
         byte[] sent = [.. Enumerable.Range(0, 2_000).Select(i => (byte)i)];
@@ -80,7 +76,6 @@ public sealed class TcpFaultProxyTests
         }
 
         Assert.Equal(sent, await ReadAsync(pair.Client, sent.Length).WaitAsync(Patience));
-        Assert.InRange(Stopwatch.GetElapsedTime(began).TotalSeconds, 0.25, Patience.TotalSeconds);
     }
 
     [Fact]

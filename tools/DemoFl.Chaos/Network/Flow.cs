@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace DemoFl.Chaos.Network;
 
 /// <summary>
@@ -16,6 +14,9 @@ internal sealed class Flow
     private long? _bytesPerSecond;
     private TimeSpan _delay;
     private bool _isDropping;
+
+    /// <summary>Paces the bandwidth.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>The bandwidth, shared by all connections that go through; null for no limit.</summary>
     public long? BytesPerSecond
@@ -139,12 +140,12 @@ internal sealed class Flow
                 return;
             }
 
-            long now = Stopwatch.GetTimestamp();
-            _freeAt = Math.Max(_freeAt, now) + (long)((double)bytes / rate * Stopwatch.Frequency);
-            wait = Stopwatch.GetElapsedTime(now, _freeAt);
+            long now = Clock.GetTimestamp();
+            _freeAt = Math.Max(_freeAt, now) + (long)((double)bytes / rate * Clock.TimestampFrequency);
+            wait = Clock.GetElapsedTime(now, _freeAt);
         }
 
-        await Task.Delay(wait, cancellation);
+        await Task.Delay(wait, Clock, cancellation);
     }
 
     /// <summary>So many bytes have passed.</summary>
