@@ -22,13 +22,14 @@ internal sealed class FaultyLinks : IAsyncDisposable
     /// <exception cref="ChaosException">It has none.</exception>
     public ProxiedConnection HeartbeatOf(string node) => Connection(node, "Coordinator/Heartbeat");
 
-    /// <summary>A node's connection for vectors and envelopes.</summary>
+    /// <summary>A node's connection for vectors and envelopes. After a reset, a resumed transfer can fill its first bytes.</summary>
     /// <exception cref="ChaosException">It has none.</exception>
-    public ProxiedConnection BulkOf(string node) => Connection(node, "Relay/Link");
+    public ProxiedConnection BulkOf(string node) => Connection(node, "Relay/Link", "Relay/Send", "Coordinator/SubmitVector");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await Task.WhenAll(_links.Values.Select(link => link.DisposeAsync().AsTask()));
 
-    private ProxiedConnection Connection(string node, string call) =>
-        this[node].Connections.LastOrDefault(c => c.HasSent(call)) ?? throw new ChaosException($"{node} has no connection for {call}.");
+    private ProxiedConnection Connection(string node, params string[] calls) =>
+        this[node].Connections.LastOrDefault(c => calls.Any(c.HasSent))
+        ?? throw new ChaosException($"{node} has no connection for {calls[0]}.");
 }

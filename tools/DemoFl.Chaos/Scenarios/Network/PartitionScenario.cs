@@ -86,7 +86,9 @@ internal sealed class PartitionScenario(string name, string did, params Cut[] wa
         long struck = FaultRun.Now;
         await network.CutAsync(IndexOf(run.Party), way);
         federation.Trainer.Release();
-        await run.CommittedAsync(started, others);
+
+        // A party that only cannot hear still delivers a vector that needs no acknowledgement on its way.
+        await run.CommittedAsync(started, way == Cut.TowardsNode ? [others, federation.Nodes.Count] : [others]);
         var without = await federation.ServerSaysAsync(started.Index, "roundStarted", run.Cancellation, e => e.Selected() == others);
         run.Findings.Require(without.Since(struck) <= Notice, $"found gone after {Seconds.Of(without.Since(struck))}");
         run.RequireNoLoss(started.Index);
