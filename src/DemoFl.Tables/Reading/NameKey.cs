@@ -38,7 +38,10 @@ internal static class NameKey
         return found.Length == 1 ? found[0].Index : -1;
     }
 
-    /// <summary>Like <see cref="Find"/>, but a point may also separate digits: tools rename the column PM2.5 to pm2_5.</summary>
+    /// <summary>
+    /// Like <see cref="Find"/>, but a point may also separate digits, because tools rename the column PM2.5 to pm2_5. Brackets and letters
+    /// may have the full width of East Asian keyboards.
+    /// </summary>
     public static int FindColumn(IReadOnlyList<string> columns, string name)
     {
         int found = Find(columns, name);
@@ -47,9 +50,12 @@ internal static class NameKey
             return found;
         }
 
-        string[] withoutPoints = [.. columns.Select(column => column.Replace('.', '_'))];
-        return Find(withoutPoints, name.Replace('.', '_'));
+        return Find([.. columns.Select(Plain)], Plain(name));
+
+        static string Plain(string text) => string.Concat(text.Select(Narrow)).Replace('.', '_');
     }
+
+    private static char Narrow(char letter) => letter is >= '\uFF01' and <= '\uFF5E' ? (char)(letter - '\uFF01' + '!') : letter;
 
     private static bool IsSign(char letter) => char.IsSymbol(letter) || letter is '-' or '.' or '#' or '*' or '%';
 

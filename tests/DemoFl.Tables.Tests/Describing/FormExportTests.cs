@@ -6,6 +6,15 @@ public sealed class FormExportTests : FolderTests
     public void Describe_ACheckbox_ListsUncheckedFirst() =>
         Assert.Equal<string>(["Unchecked", "Checked"], TableDescription.Of(TableWith("smoker,age,urea")).Fields[0].Levels);
 
+    /// <summary>A schema would otherwise report all its columns as missing.</summary>
+    [Fact]
+    public void Open_GroupsAboveTheNames_NamesTheCauseBeforeAnyRow()
+    {
+        var error = Assert.Throws<InvalidDataException>(() => TableReader.Open(TableWith("History,Laboratory,\nsmoker,age,urea")));
+
+        Assert.Contains(":2: the header has two rows", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("History,,Laboratory")]
     [InlineData("History,History,Laboratory")]
