@@ -140,6 +140,18 @@ internal sealed partial class TableReader
         return double.NaN;
     }
 
+    /// <summary>Names the cause if a column that the header lacks is in its second row. Call it before reading a row.</summary>
+    /// <exception cref="InvalidDataException">That is so.</exception>
+    internal void RequireNotInSecondHeading(string name)
+    {
+        if (SecondHeadingError() is { } twoRows && Enumerable.Range(0, _first.Peek().Count).Any(HasName))
+        {
+            throw twoRows;
+        }
+
+        bool HasName(int position) => CellText.Of(_first.Peek()[position]) == name;
+    }
+
     /// <summary>The cause of missing or repeated column names, if the header has two rows; otherwise null.</summary>
     private InvalidDataException? SecondHeadingError() =>
         SecondHeadingLine is { } line

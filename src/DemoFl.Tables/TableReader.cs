@@ -58,11 +58,6 @@ internal sealed partial class TableReader : IDisposable
         }
 
         _columns = new TableColumns(_heading, _first);
-        if (SecondHeadingError() is { } twoRows && UnnamedCellIn(_first.Peek()) is not null)
-        {
-            throw twoRows;
-        }
-
         _numbers = [.. _columns.Positions.Select(_ => new ColumnNumbers(options.Mark, HasSemicolons))];
         LearnMarks();
         _haveCodes = [.. Enumerable.Range(0, _numbers.Length).Select(HasCodes)];
@@ -152,10 +147,13 @@ internal sealed partial class TableReader : IDisposable
             throw Malformed($"there are {_row.Count} columns, but earlier lines have {_heading.Width}; complete the line or remove it");
         }
 
-        if (UnnamedCellIn(_row) is { } position)
+        foreach (int position in _columns.Nameless)
         {
-            throw SecondHeadingError()
-                ?? Malformed($"column {position + 1} has no name and has '{Shown(_row[position])}'; name the column or remove it");
+            if (position < _row.Count && !_columns.MayHold(position, _row[position]))
+            {
+                throw SecondHeadingError()
+                    ?? Malformed($"column {position + 1} has no name and has '{Shown(_row[position])}'; name the column or remove it");
+            }
         }
 
         return true;
@@ -223,20 +221,6 @@ internal sealed partial class TableReader : IDisposable
     {
         string text = CellText.Of(cell);
         return text.Length <= MaxLettersShown ? text : text[..MaxLettersShown] + "...";
-    }
-
-    /// <summary>The position of a value in a column without a name, or null.</summary>
-    private int? UnnamedCellIn(Row row)
-    {
-        foreach (int position in _columns.Nameless)
-        {
-            if (position < row.Count && !_columns.MayHold(position, row[position]))
-            {
-                return position;
-            }
-        }
-
-        return null;
     }
 
     private bool Advance()

@@ -75,6 +75,6 @@ internal sealed partial record UnitName(string Bare, string? Unit)
         return quantityWords.Intersect(before.SelectMany(NameWords.Of)).Any();
     }
 
-    [GeneratedRegex(@"^(?<name>.*\S)\s*[(\[](?<unit>[^()\[\]]{1,16})[)\]]\s*$", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^(?<name>.*\S)\s*[(\[（［](?<unit>[^()\[\]（）［］]{1,16})[)\]）］]\s*$", RegexOptions.ExplicitCapture)]
     private static partial Regex Bracketed();
 }

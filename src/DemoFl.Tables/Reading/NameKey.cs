@@ -55,7 +55,15 @@ internal static class NameKey
         static string Plain(string text) => string.Concat(text.Select(Narrow)).Replace('.', '_');
     }
 
-    private static char Narrow(char letter) => letter is >= '\uFF01' and <= '\uFF5E' ? (char)(letter - '\uFF01' + '!') : letter;
+    /// <summary>A full-width opening bracket includes the blank before it.</summary>
+    private static string Narrow(char letter) =>
+        letter switch
+        {
+            '（' => " (",
+            '［' => " [",
+            >= '！' and <= '～' => $"{(char)(letter - '！' + '!')}",
+            _ => $"{letter}",
+        };
 
     private static bool IsSign(char letter) => char.IsSymbol(letter) || letter is '-' or '.' or '#' or '*' or '%';
 

@@ -54,6 +54,7 @@ public sealed class SchemaRows : IDisposable
             }
             else if (fields.Contains(index) && index != schema.Target)
             {
+                table.RequireNotInSecondHeading(field.Name);
                 Misfits.Add(MisfitKind.NoColumn, field);
             }
         }

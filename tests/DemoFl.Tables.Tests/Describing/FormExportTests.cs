@@ -6,11 +6,19 @@ public sealed class FormExportTests : FolderTests
     public void Describe_ACheckbox_ListsUncheckedFirst() =>
         Assert.Equal<string>(["Unchecked", "Checked"], TableDescription.Of(TableWith("smoker,age,urea")).Fields[0].Levels);
 
-    /// <summary>A schema would otherwise report all its columns as missing.</summary>
     [Fact]
-    public void Open_GroupsAboveTheNames_NamesTheCauseBeforeAnyRow()
+    public void Describe_UnitInFullWidthBrackets_DraftsTheUnit() =>
+        Assert.Equal("mmol/L", TableDescription.Of(TableWith("smoker,age,urea（mmol/L）")).Fields[2].Unit);
+
+    [Theory]
+    [InlineData("History,Laboratory,")]
+    [InlineData("History,History,Laboratory")]
+    [InlineData("History,Person,Laboratory")]
+    public void Open_GroupsAboveTheSchemasNames_NamesTheCause(string groups)
     {
-        var error = Assert.Throws<InvalidDataException>(() => TableReader.Open(TableWith("History,Laboratory,\nsmoker,age,urea")));
+        var schema = TableDescription.Of(TableWith("smoker,age,urea"));
+
+        var error = Assert.Throws<InvalidDataException>(() => SchemaRows.Open(TableWith($"{groups}\nsmoker,age,urea"), schema));
 
         Assert.Contains(":2: the header has two rows", error.Message, StringComparison.Ordinal);
     }
