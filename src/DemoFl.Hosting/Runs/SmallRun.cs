@@ -15,6 +15,9 @@ internal static class SmallRun
     /// <summary>The limit for the parties' tables together. Beyond it, starting processes is under a tenth of a study's time.</summary>
     internal const long MaxTableBytes = 256 << 20;
 
+    /// <summary>The nodes of one process share its heap, and a study of a compressed table can take this many times the file.</summary>
+    private const int HeapPerTableByte = 64;
+
     /// <summary>The limit for the start model, whose copies every round allocates in each node.</summary>
     internal const long MaxModelBytes = 4 << 20;
 
@@ -57,7 +60,7 @@ internal static class SmallRun
             bytes += size;
         }
 
-        return bytes <= MaxTableBytes;
+        return bytes <= Math.Min(MaxTableBytes, MemoryLimit.OfProcess.Available / HeapPerTableByte);
     }
 
     /// <summary>Null for a folder, a query or generated data, and for an invalid dataset, which its node reports.</summary>

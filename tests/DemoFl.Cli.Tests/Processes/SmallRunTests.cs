@@ -53,10 +53,24 @@ public sealed class SmallRunTests : FolderTests
         Assert.False(SmallRun.FitsOneProcess(job, options with { Spares = 1 }));
         Assert.False(SmallRun.FitsOneProcess(job, options with { HttpPort = 0 }));
         using var table = File.OpenWrite(parties[0].Data);
-        table.SetLength(100_000_000);
+        table.SetLength(10_000_000);
         Assert.True(SmallRun.FitsOneProcess(job, options));
         table.SetLength(SmallRun.MaxTableBytes);
         Assert.False(SmallRun.FitsOneProcess(job, options));
+    }
+
+    [Theory]
+    [InlineData(SmallRun.MaxModelBytes, true)]
+    [InlineData(SmallRun.MaxModelBytes + 1, false)]
+    public void FitsOneProcess_StartModel_IsTrueUpToItsLimit(long bytes, bool fits)
+    {
+        string start = Folder["start.safetensors"];
+        File.WriteAllBytes(start, new byte[bytes]);
+        var (job, parties) = LocalParties.Read(null, ["parties=3", $"start={start}"], [], ["unix:trainer.sock"], Folder["run"]);
+        var options = new RunOptions(Folder["run"], false, false, 2, 3, null, LogLevel.Warning) { Parties = parties };
+
+        CommandContext.Current = new CommandContext { OwnsProcess = true };
+        Assert.Equal(fits, SmallRun.FitsOneProcess(job, options));
     }
 
     [Theory]
