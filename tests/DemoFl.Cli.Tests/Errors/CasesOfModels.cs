@@ -20,7 +20,7 @@ internal static class CasesOfModels
             f => ["model", "evaluate", Grove.Write(f), "--data", $"csv:{f.Write("new.csv", "id,<dose>,ward\np,1,B\nq,2,B\n")}"],
         ["'{file}' is a boosted-tree model, which exports only to XGBoost formats. End the name '{file}' in .json or .ubj."] =
             f => ["model", "export", Grove.Write(f), "--out", f["m.npz"]],
-        ["'{file}' is not a file. Give a checkpoint; a run keeps its own in the folder checkpoints."] =
+        ["There is no file '{file}'. Give a checkpoint; a run keeps its own in the folder checkpoints."] =
             f => ["model", "info", f["none"]],
         ["{file}: the file ends within the first 8 bytes; it is not a safetensors file. Export the model again."] =
             f => ["model", "info", f.Write("m", "abc")],

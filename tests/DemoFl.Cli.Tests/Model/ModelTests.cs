@@ -152,7 +152,7 @@ public sealed class ModelTests : FolderTests
     [Fact]
     public async Task AnyCommand_FileIsMissingOrDamaged_NamesIt()
     {
-        await RefusesAsync(["info", Folder["none.safetensors"]], Folder["none.safetensors"], "does not exist");
+        await RefusesAsync(["info", Folder["none.safetensors"]], Folder["none.safetensors"], "There is no file");
         await RefusesAsync(["info", Folder.Write("half.safetensors", "abc")], Folder["half.safetensors"], "not a safetensors file");
     }
 

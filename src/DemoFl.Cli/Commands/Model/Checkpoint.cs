@@ -20,7 +20,7 @@ internal sealed record Checkpoint(string Path, ParameterLayout Layout, float[] V
     public static Checkpoint Load(string path)
     {
         if (!File.Exists(path))
-            throw new CliException($"'{path}' is not a file. Give a checkpoint; a run keeps its own in the folder checkpoints.");
+            throw new CliException($"There is no file '{path}'. Give a checkpoint; a run keeps its own in the folder checkpoints.");
         var (layout, values, metadata) = Safetensors.Read(path);
         return new Checkpoint(path, layout, values, metadata);
     }
