@@ -7,8 +7,6 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
-using DemoFl.Relay.Jobs;
-using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Sites;

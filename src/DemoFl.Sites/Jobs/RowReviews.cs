@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
 using DemoFl.Consent;
-using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
 using DemoFl.Storage;
