@@ -80,7 +80,8 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
         Answered = runs[0].Count(sums => sums is not null);
         Released = runs[0].Where((sums, i) => probes[i].IsBySite && sums is not null).Count();
-        if (ProjectRisk != Risk.Medium && probes.Zip(runs[0]).Any(asked => asked is ({ NeedsApproval: true }, not null)))
+        var answered = probes.Where((_, i) => runs[0][i] is not null);
+        if (ProjectRisk != Risk.Medium && answered.Any(probe => probe.NeedsApproval && (ProjectRisk is null || !probe.IsCurve)))
         {
             return Finding.Unapproved;
         }
