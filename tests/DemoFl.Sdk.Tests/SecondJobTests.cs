@@ -102,7 +102,7 @@ public sealed class SecondJobTests : FolderTests
         Array.ForEach(requests[1..], Approve);
         Decide(requests[0], "Denied");
 
-        await FailureAsync(ResultAsync(service, second), "Its owner has denied that");
+        await FailureAsync(ResultAsync(service, second), "its owner has denied the job");
 
         Assert.Equal(requests, Requests());
         await nodes.StopAsync();

@@ -39,6 +39,9 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
     /// <summary>Whether the cause lies in the data or the trainer, so that the node tries again from time to time.</summary>
     public bool MayPass { get; init; }
 
+    /// <summary>Whether the server should end the job instead of waiting for this node.</summary>
+    public bool IsFinal { get; init; }
+
     /// <summary>Whether only less data or more memory helps. Each attempt fills the memory, so the node does not repeat it.</summary>
     public bool NeedsMemory { get; init; }
 

@@ -54,7 +54,7 @@ internal sealed class JobHolds(AnswerGate gate)
             _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, permit, message, connection)
             {
                 // A project's job has weeks to find its sites, so a refusal must end it.
-                IsFinal = offer.Project is not "" && holdup is { Kind: HoldKind.Refused, MayPass: false },
+                IsFinal = holdup.IsFinal || (offer.Project is not "" && holdup is { Kind: HoldKind.Refused, MayPass: false }),
             };
             if (_holds.Count > NodeReports.MaxHolds)
             {

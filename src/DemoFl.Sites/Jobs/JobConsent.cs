@@ -21,7 +21,7 @@ namespace DemoFl.Sites;
 /// </summary>
 internal sealed class JobConsent(SiteSettings host, string name, PartyProjects projects)
 {
-    private static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
+    public static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
     private Review? _review;
@@ -30,6 +30,8 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     private volatile string? _firstTraining;
 
     public PartyProjects Projects => projects;
+
+    public RoundWaits Waits => LazyInitializer.EnsureInitialized(ref field, () => new RoundWaits(_requests, name, HowToReview));
 
     /// <summary>The place of the decisions on single jobs.</summary>
     public ConsentPlace Jobs { get; } = ConsentPlace.OfJobs(host.Owner.State, name);
@@ -186,18 +188,6 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         throw waiting.ToException(name, $"{(ask.IsOptional ? ask.Subject : title)} waits for approval; {HowToReview(verdict)}");
     }
 
-    /// <summary>The wait that replaces a refusal, if the job has just left a request in a round; otherwise null.</summary>
-    public NodeRefusedException? TakeWait(JobOffer job)
-    {
-        if (_requests.TakeAwaited($"{job.Run}") is not { } verdict)
-        {
-            return null;
-        }
-
-        var waiting = Waiting with { Told = Waiting.Told + verdict.Blocking!.Section.Cause, IsLifted = verdict.IsOutdated };
-        return waiting.ToException(name, $"job {job.Brief.Number} waits for approval; {HowToReview(verdict)}");
-    }
-
     /// <summary>Returns unless the owner has denied or revoked a job that the party has joined. A plan checks that itself.</summary>
     /// <exception cref="NoAnswerException">The approval is withdrawn.</exception>
     public void RequireStillApproved(JobOffer job, PartyDataset view)
@@ -229,6 +219,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <summary>Ends the requests of the jobs that have ended, given by run and number, and tells the owner. Thread-safe.</summary>
     public void Forget(Func<string, uint, bool> hasEnded)
     {
+        Waits.Forget(hasEnded);
         var withdrawn = _requests.Close(hasEnded).Where(ended => ended.Job > 0);
         foreach (var ofJob in withdrawn.GroupBy(ended => ended.Job, ended => ended.Section))
         {

@@ -125,7 +125,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         }
     }
 
-    public Node.NodeRefusedException? TakeWait(JobOffer offer) => Consent.TakeWait(offer);
+    public Node.NodeRefusedException? TakeWait(JobOffer offer) => Consent.Waits.Take(offer);
 
     public void Close(Func<string, uint, bool> hasEnded)
     {
@@ -187,6 +187,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
     private void RequireGrants(JobOffer offer)
     {
         Consent.Projects.RequireToJoin(offer, Consent);
+        Consent.Waits.RequireNoDenial(offer);
         if (Rows.TwinsOf(offer) is { } twins)
         {
             Consent.RequireGrants(offer, twins);

@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Nodes;
+using DemoFl.Cli.Tests.Projects;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Tests.Training;
@@ -98,9 +99,7 @@ public sealed class TrainingFindingTests
         await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
         var service = sites.Service;
         uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=3", "on-party-lost=continue");
-        await StandingFederation.PollAsync(() => service.Pending.Length == 4);
-        Array.ForEach(service.Pending, request => request.Approve());
-        await StandingFederation.PollAsync(() => service.Pending.Length == 4);
+        await ApproveJobAsync(service, owners: 4);
 
         Array.ForEach(service.Pending[..3], request => request.Approve());
         await service.UntilWaitingAsync(job, "the owners' decisions; west (it waits for its owner's approval");
@@ -109,6 +108,38 @@ public sealed class TrainingFindingTests
         List<string> lines = [];
         Assert.Equal(V1.JobState.Succeeded, (await service.EndOfAsync(job, lines.Add)).State);
         Assert.Equal([4], lines.Select(PartiesSummedIn).OfType<int>().Distinct());
+    }
+
+    [Theory]
+    [InlineData(4)]
+    [InlineData(6)]
+    public async Task Sites_OneOwnerDeniesFirst_TheJobFailsAndTheOthersNeedNotDecide(int before)
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: before);
+        var service = sites.Service;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1");
+        string[] rest = service.Sites[1..];
+        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=1", $"parties={rest.Length}", $"sites={string.Join(',', rest)}");
+        await ApproveJobAsync(service, rest.Length);
+
+        service.Pending[0].Deny("Not with these sites.");
+
+        await service.FailureAsync(job, "its owner has denied the job, with the note \"Not with these sites.\"");
+        await StandingFederation.PollAsync(() => service.Pending is []);
+    }
+
+    [Fact]
+    public async Task Continue_OneOwnerDenies_TheJobDoesNotGoOnWithoutHerSite()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        var service = sites.Service;
+        uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=3", "on-party-lost=continue");
+        await ApproveJobAsync(service, owners: 4);
+
+        service.Pending[0].Deny("");
+        Array.ForEach(service.Pending, request => request.Approve());
+
+        await service.FailureAsync(job, "Its owner has denied that");
     }
 
     [Fact]
@@ -149,5 +180,13 @@ public sealed class TrainingFindingTests
     {
         var entry = JsonNode.Parse(line)!;
         return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
+    }
+
+    /// <summary>Approves each owner's request for the job, and waits until each is asked about a finding of its first round.</summary>
+    private static async Task ApproveJobAsync(ProjectService service, int owners)
+    {
+        await StandingFederation.PollAsync(() => service.Pending.Length == owners);
+        Array.ForEach(service.Pending, request => request.Approve());
+        await StandingFederation.PollAsync(() => service.Pending.Length == owners);
     }
 }
