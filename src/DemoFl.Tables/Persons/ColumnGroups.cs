@@ -96,6 +96,11 @@ internal sealed class ColumnGroups(TableReader table, int column)
         Group[] groups = [.. byNumber.ThenBy(g => g.Text, StringComparer.Ordinal)];
         int width = groups[0].Sample[0].Length;
         var others = Enumerable.Range(0, width).Where(other => other != column);
+        if (!others.Any(other => IsConstant(groups, other)))
+        {
+            return false;
+        }
+
         var distinct = others.DistinctBy(other => PatternOf(groups, other));
         var roles = distinct.ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
 
@@ -136,19 +141,36 @@ internal sealed class ColumnGroups(TableReader table, int column)
         return values.Count >= groups.Length ? table.Columns[other] : string.Join(',', pattern);
     }
 
+    /// <summary>Most columns fail the first test, which is much cheaper than finding their roles.</summary>
+    private static bool IsConstant(Group[] groups, int other)
+    {
+        var within = DifferencesWithin(groups, other);
+        return within.Unequal <= Tolerance * within.Pairs && RoleOf(groups, other) == Role.Constant;
+    }
+
+    private static Differences DifferencesWithin(Group[] groups, int other)
+    {
+        var within = new Differences();
+        foreach (var group in groups)
+        {
+            var first = group.Sample[0][other];
+            for (int row = 1; row < group.Sample.Count && !first.IsMissing; row++)
+            {
+                within.Add(first, group.Sample[row][other]);
+            }
+        }
+
+        return within;
+    }
+
     /// <summary>Compares a column's differences within groups, and between neighbouring groups, with those between any two.</summary>
     private static Role RoleOf(Group[] groups, int other)
     {
         List<SampledCell> firsts = [];
-        var within = new Differences();
+        var within = DifferencesWithin(groups, other);
         var neighbours = new Differences();
         foreach (var sample in groups.Select(group => group.Sample).Where(sample => !sample[0][other].IsMissing))
         {
-            for (int row = 1; row < sample.Count; row++)
-            {
-                within.Add(sample[0][other], sample[row][other]);
-            }
-
             neighbours.Add(sample[0][other], firsts.LastOrDefault());
             firsts.Add(sample[0][other]);
         }
