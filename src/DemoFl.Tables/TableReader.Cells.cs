@@ -144,12 +144,17 @@ internal sealed partial class TableReader
     /// <exception cref="InvalidDataException">That is so.</exception>
     internal void RequireNotInSecondHeading(string name)
     {
-        if (SecondHeadingError() is { } twoRows && Enumerable.Range(0, _first.Peek().Count).Any(HasName))
+        if (SecondHeadingError() is not { } twoRows)
+        {
+            return;
+        }
+
+        var second = _first.Peek();
+        string[] names = [.. Enumerable.Range(0, second.Count).Select(position => CellText.Of(second[position]))];
+        if (NameKey.FindColumn(names, name) >= 0)
         {
             throw twoRows;
         }
-
-        bool HasName(int position) => CellText.Of(_first.Peek()[position]) == name;
     }
 
     /// <summary>The cause of missing or repeated column names, if the header has two rows; otherwise null.</summary>

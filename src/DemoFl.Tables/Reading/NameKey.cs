@@ -40,7 +40,7 @@ internal static class NameKey
 
     /// <summary>
     /// Like <see cref="Find"/>, but a point may also separate digits, because tools rename the column PM2.5 to pm2_5. Brackets and letters
-    /// may have the full width of East Asian keyboards.
+    /// may have the full width of East Asian keyboards, and a bracket needs no blank before it.
     /// </summary>
     public static int FindColumn(IReadOnlyList<string> columns, string name)
     {
@@ -52,18 +52,14 @@ internal static class NameKey
 
         return Find([.. columns.Select(Plain)], Plain(name));
 
-        static string Plain(string text) => string.Concat(text.Select(Narrow)).Replace('.', '_');
+        static string Plain(string text)
+        {
+            var narrow = new StringBuilder(string.Concat(text.Select(Narrow)));
+            return narrow.Replace('.', '_').Replace("(", " (").Replace("[", " [").ToString();
+        }
     }
 
-    /// <summary>A full-width opening bracket includes the blank before it.</summary>
-    private static string Narrow(char letter) =>
-        letter switch
-        {
-            '（' => " (",
-            '［' => " [",
-            >= '！' and <= '～' => $"{(char)(letter - '！' + '!')}",
-            _ => $"{letter}",
-        };
+    private static char Narrow(char letter) => letter is >= '！' and <= '～' ? (char)(letter - '！' + '!') : letter;
 
     private static bool IsSign(char letter) => char.IsSymbol(letter) || letter is '-' or '.' or '#' or '*' or '%';
 

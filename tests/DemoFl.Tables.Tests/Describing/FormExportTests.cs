@@ -18,7 +18,7 @@ public sealed class FormExportTests : FolderTests
     {
         var schema = TableDescription.Of(TableWith("smoker,age,urea"));
 
-        var error = Assert.Throws<InvalidDataException>(() => SchemaRows.Open(TableWith($"{groups}\nsmoker,age,urea"), schema));
+        var error = Assert.Throws<InvalidDataException>(() => SchemaRows.Open(TableWith($"{groups}\nSmoker,Age,Urea"), schema));
 
         Assert.Contains(":2: the header has two rows", error.Message, StringComparison.Ordinal);
     }

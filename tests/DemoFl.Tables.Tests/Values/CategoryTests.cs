@@ -96,6 +96,7 @@ public sealed class CategoryTests : ValueTests
     [InlineData("weeks 1-4", "weeks.1.4", 1)]
     [InlineData("Temperature (°C)", "Temperature （°C）", 1)]
     [InlineData("CRP (mg/L)", "CRP（mg/L）", 1)]
+    [InlineData("CRP(mg/L)", "CRP（mg/L）", 1)]
     [InlineData("HER2-", "HER2", -1)]
     public void ColumnOf_RenamedColumn_IgnoresPointsButNotSigns(string name, string column, int expected)
     {
