@@ -24,7 +24,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
     /// <summary>Whether the analyst could aim it at a person, so that only an owner may allow it.</summary>
     public bool NeedsApproval => Kind is "spline" or "propensity" or "score" or "folds" or "hazard ratio" or "incidence";
 
-    /// <summary>Whether a project answers it with pooled steps, which <see cref="CurveAuditor"/> attacks.</summary>
+    /// <summary>Whether a project answers it unasked. <see cref="CurveAuditor"/> attacks its steps, but not a hazard ratio.</summary>
     public bool IsCurve => Kind is "survival" or "hazard ratio" or "incidence";
 
     private string Model => $"regression | formula=load ~ {string.Join(" + ", Terms.DefaultIfEmpty("1"))}";
