@@ -40,7 +40,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <inheritdoc cref="RequireQuestion" path="/param"/>
     public void Await(Ask question, string rule)
     {
-        var section = SectionOf(question, rule) with { IsAwaited = Gate.Job is { Number: > 0 }, DenialEndsJob = true };
+        var section = SectionOf(question, rule) with { IsAwaited = Gate.Job is { Number: > 0 } };
         string pending = $"{rule}. Or ask again once its owner has approved that, with `demofl approve {question.Id}`";
         Require(new Worded(section, pending, $"{rule}. Its owner has denied that"));
     }

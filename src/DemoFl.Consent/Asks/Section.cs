@@ -11,9 +11,6 @@ internal sealed record Section(ConsentPlace Place, Ask Ask)
     /// </summary>
     public bool IsAwaited { get; init; } = !Ask.IsOptional;
 
-    /// <summary>Whether a denial ends the waiting job, so that its other owners need not decide.</summary>
-    public bool DenialEndsJob { get; init; }
-
     /// <summary>The IDs of other asks in this place whose denial holds for this one too.</summary>
     public string[] Repeats { get; init; } = [];
 

@@ -72,6 +72,13 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
         return _awaited.Remove(run, out var verdict) ? verdict : null;
     }
 
+    /// <summary>The findings for which a queued job has waited in its last request, with the owner's present decisions.</summary>
+    public FiledSection[] FindingsOf(string run)
+    {
+        var awaited = _index.Read(node).Where(listed => listed.Run == run && listed.IsAwaited);
+        return [.. awaited.Select(listed => listed.Find()).OfType<FiledSection>().Where(section => section.Ask.Kind == AskKind.Question)];
+    }
+
     /// <summary>Adds sections to a job's request, or begins its next one if the last is decided. The caller holds the lock.</summary>
     public void List(AskingJob? job, Section[] sections)
     {

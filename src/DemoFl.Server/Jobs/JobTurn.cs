@@ -214,10 +214,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     private string? FinalRefusal(WaitAccount account, LiveRun run)
     {
         var refusing = Array.FindAll(account.Sites, site => site.IsFinal);
-        bool hasSeveralGroups = run.HasGroups && job.Description.Sites.Count >= 2 * job.Rules.KMin;
+        bool hasOwnSites = job.Description.Sites.Count == 0 && run.Rounds.Committed > 0;
+        int sites = hasOwnSites ? record.Sites.Count : job.Description.Sites.Count;
+        bool hasSeveralGroups = run.HasGroups && sites >= 2 * job.Rules.KMin;
         bool mayLoseSites = job.Definition.Task.HasModel && (!run.WaitsForParties || hasSeveralGroups) && run.Rounds.Committed > 0;
         int needed = mayLoseSites ? job.Rules.KMin : job.Rules.MinimumNodes;
-        bool isHopeless = refusing is not [] && job.Description.Sites.Count - refusing.Length < needed;
+        bool isHopeless = refusing is not [] && sites - refusing.Length < needed;
         if (job.Definition.Declaration == ProjectDeclaration.Proposal)
         {
             // It ends only once the other owners have decided, because its end withdraws their requests.

@@ -21,6 +21,8 @@ namespace DemoFl.Sites;
 /// </summary>
 internal sealed class JobConsent(SiteSettings host, string name, PartyProjects projects)
 {
+    public const string Withdrawn = "its owner has withdrawn the job's approval";
+
     public static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
@@ -194,9 +196,10 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     {
         if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && GrantOf(job) is null)
         {
-            throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", NoteOf(job)));
+            throw new NoAnswerException(DenialNote.AddTo(Withdrawn, NoteOf(job)));
         }
 
+        Waits.RequireStillApproved(job);
         if (job is { Declaration.IsAllowedByDefault: true, Brief.Number: > 0 })
         {
             _firstTraining ??= $"{job.Run}";

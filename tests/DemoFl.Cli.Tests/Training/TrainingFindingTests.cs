@@ -1,5 +1,7 @@
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Cli.Tests.Projects;
+using DemoFl.Consent;
+using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Tests.Training;
@@ -129,6 +131,38 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
+    public async Task Sites_DeniedAfterTrainingWithAnySitesHasBegun_TheJobWaitsForTheOtherGroup()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 6);
+        var service = sites.Service;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=5", $"sites={string.Join(',', service.Sites[..5])}");
+        sites.AcceptsFindings = true;
+        uint job = await StartEndlessAsync(sites, "sites=any");
+        var controls = Array.ConvertAll(service.Sites, site => new NodeControls(service.Folder[site], site));
+        Array.ForEach(controls, node => node.Pause());
+        await service.UntilWaitingAsync(job, "paused");
+
+        Assert.True(FindingAt(service, service.Sites[0]).Decide(RequestState.Denied));
+        controls[0].Resume();
+
+        Assert.Contains("paused", await service.UntilWaitingAsync(job, "its owner has denied the job"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Sites_TheirApprovalIsRevokedInTraining_StopsTheAnswers()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        var service = sites.Service;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=3", "sites=north,east,south");
+        sites.AcceptsFindings = true;
+        uint job = await StartEndlessAsync(sites);
+
+        Assert.True(FindingAt(service, "north").Decide(RequestState.Pending));
+
+        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+    }
+
+    [Fact]
     public async Task Continue_OneOwnerDenies_TheJobDoesNotGoOnWithoutHerSite()
     {
         await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
@@ -180,6 +214,22 @@ public sealed class TrainingFindingTests
     {
         var entry = JsonNode.Parse(line)!;
         return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
+    }
+
+    private static FiledSection FindingAt(ProjectService service, string site)
+    {
+        var sections = service.RequestsAt(site).SelectMany(request => request.Request.Sections);
+        return sections.Single(section => section.Ask.Kind == AskKind.Question);
+    }
+
+    /// <summary>Submits training that does not end, and lets the owners decide until it is well past its preparation.</summary>
+    private static async Task<uint> StartEndlessAsync(TrainingConsortium sites, params string[] keys)
+    {
+        uint job = await sites.SubmitAsync("died", ["solver=sgd", "rounds=100000", "evaluate=false", .. keys]);
+        int sums = 0;
+        _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref sums, PartiesSummedIn(line) is null ? 0 : 1));
+        await StandingFederation.PollAsync(() => sites.Decide() && sums > 10);
+        return job;
     }
 
     /// <summary>Approves each owner's request for the job, and waits until each is asked about a finding of its first round.</summary>

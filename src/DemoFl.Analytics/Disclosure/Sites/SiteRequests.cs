@@ -26,6 +26,9 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>The terms of the request to adopt a set of sites for exact answers.</summary>
     public static string AdoptionTerms(string group) => $"sites: {group}\n";
 
+    /// <summary>Whether a question is about the sites of training.</summary>
+    public static bool IsOfTraining(Ask question) => question.Terms.StartsWith("question: training\nsites: ", StringComparison.Ordinal);
+
     /// <summary>Whether the owner has approved training with these parties, or their adoption.</summary>
     public bool AreApproved(string[] parties)
     {
