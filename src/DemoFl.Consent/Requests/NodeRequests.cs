@@ -76,7 +76,8 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
     public FiledSection[] FindingsOf(string run)
     {
         var awaited = _index.Read(node).Where(listed => listed.Run == run && listed.IsAwaited);
-        return [.. awaited.Select(listed => listed.Find()).OfType<FiledSection>().Where(section => section.Ask.Kind == AskKind.Question)];
+        var filed = awaited.Select(listed => listed.Find()).OfType<FiledSection>();
+        return [.. filed.Where(section => section.Ask.Kind == AskKind.Question)];
     }
 
     /// <summary>Adds sections to a job's request, or begins its next one if the last is decided. The caller holds the lock.</summary>

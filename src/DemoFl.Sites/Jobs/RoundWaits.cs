@@ -59,9 +59,7 @@ internal sealed class RoundWaits(NodeRequests requests, string name, Func<Verdic
         var earlier = _approved.GetValueOrDefault(run)?.Findings ?? [];
         foreach (var finding in earlier)
         {
-            // Another version of the ask is another job's.
-            var now = new DecisionStore(finding.Place).FindReadable(finding.Ask.Id);
-            if (now is { State: not RequestState.Approved } && now.Ask.Digest == finding.Ask.Digest)
+            if (finding.ReadAgain() is { State: not RequestState.Approved } now)
             {
                 throw new NoAnswerException(DenialNote.AddTo(JobConsent.Withdrawn, now.Note ?? ""));
             }
