@@ -47,6 +47,7 @@ public sealed class MessageTextTests
         // The stored forms of an owner's requests and of the disclosure log's entries.
         ("StoredPlanDetails.cs", "Harmless"),
         ("StoredPlanDetails.cs", "NewFinding"),
+        ("SiteRequests.cs", "question.Terms.StartsWith("),
         ("DisclosureKeys.cs", "CohortFlows"),
         ("CodeEntries.cs", "question.Text.StartsWith("),
         ("PreparationEntries.cs", "question.Text.StartsWith("),
