@@ -57,7 +57,10 @@ internal sealed class RoundWaits(NodeRequests requests, string name, Func<Verdic
 
         string run = $"{job.Run}";
         var earlier = _approved.GetValueOrDefault(run)?.Findings ?? [];
-        foreach (var finding in earlier)
+        var listed = requests.FindingsOf(run);
+
+        // The sites are asked about before any answer, so an open request for them was revoked, perhaps while the node was down.
+        foreach (var finding in earlier.Concat(listed.Where(finding => SiteRequests.IsOfTraining(finding.Ask))))
         {
             if (finding.ReadAgain() is { State: not RequestState.Approved } now)
             {
@@ -65,7 +68,7 @@ internal sealed class RoundWaits(NodeRequests requests, string name, Func<Verdic
             }
         }
 
-        var approved = requests.FindingsOf(run).Where(finding => finding.State == RequestState.Approved);
+        var approved = listed.Where(finding => finding.State == RequestState.Approved);
         _approved[run] = new Approvals(job.Brief.Number, [.. earlier.UnionBy(approved, finding => finding.Digest)]);
     }
 
