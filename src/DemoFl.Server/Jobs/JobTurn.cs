@@ -29,6 +29,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     /// <summary>The latest reason for which each site was left out since the last commit, by name.</summary>
     private readonly ConcurrentDictionary<string, string> _refusals = new();
 
+    private readonly SiteArrivals _arrivals = new(clock);
+    private readonly ChangeSignal _advance = new();
+
     /// <summary>Null unless faults at parties have aborted a round since the last commit or calibration.</summary>
     private volatile Fault? _fault;
 
@@ -44,6 +47,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
     private long _lastProgress = clock.GetTimestamp();
 
     public TurnNodes Nodes { get; } = new(job);
+
+    /// <summary>Completes when the turn next advances after its start or a fault, from which on its time slice can end.</summary>
+    public Task Advance => _advance.Next;
 
     /// <summary>Whether a round was committed in this turn.</summary>
     public bool HasCommitted => _hasCommitted;
@@ -82,8 +88,13 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             case CoordinatorEvent.RoundStarted or CoordinatorEvent.Held:
                 _elections = 0;
                 Nodes.See(current.Run?.Sessions.All ?? []);
-                _hasAdvanced = true;
                 _fault = _fault is { } known ? known with { Probed = clock.GetUtcNow() } : null;
+                if (!_hasAdvanced)
+                {
+                    _hasAdvanced = true;
+                    _advance.Raise();
+                }
+
                 break;
             case CoordinatorEvent.WaitingForRecovery recovery:
                 // A round that only probes for a recovery is no progress.
@@ -170,6 +181,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         record.Sites.UnionWith(run.Names.Recorded);
         var reasons = new SiteReasons(record, sites, current);
         var shortage = new PartyShortage(job, run, wait, reasons, _refusals);
+        _arrivals.See(shortage.Arriving);
         var account = WithRunDeadline(shortage.ToAccount(record.Sites), run, wait);
         var awaited = doubts.UnionBy(account.Sites, site => site.Site);
         account = account with { Sites = [.. awaited] };
@@ -187,7 +199,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
 
         bool isGatheringAgain = job.Rules.GathersOnResume && !state.HasAdvanced;
         bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
-        bool isInGrace = expectsNode && state.Stalled < JobSchedule.Grace;
+        bool isInGrace = (expectsNode && state.Stalled < JobSchedule.Grace) || _arrivals.AreRecent;
         bool isBlocked = !isInGrace && !IsRejoining(state, shortage);
 
         // The machine starts its timers at its first input, which after a restart is the first node.

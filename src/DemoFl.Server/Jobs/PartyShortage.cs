@@ -42,13 +42,24 @@ internal sealed class PartyShortage
     /// <summary>Whether that holds for every absent site.</summary>
     public bool ExpectsAllSites => _absent is not [] && _absent.All(IsAboutToJoin);
 
-    /// <summary>Whether such a site was a party before the job was resumed.</summary>
+    /// <summary>Those sites, and the connected ones while the run has not yet counted them all.</summary>
+    public IEnumerable<string> Arriving => _absent.Where(IsAboutToJoin).Union(Uncounted);
+
+    /// <summary>Whether a site that is about to join was a party before the job was resumed.</summary>
     public bool ExpectsReturn => _run.Members.AwaitsReturn && _expected.Any(IsAboutToJoin);
 
     /// <summary>Whether a new job has enough parties, and gives the other members a few seconds.</summary>
     public bool IsBrief => LacksOnlyExpected && !_run.Members.AwaitsReturn && !_run.Members.NeedsAll;
 
     private bool LacksOnlyExpected => _expected is not [] && _lack is CoordinatorEvent.WaitingForNodes(var have, var need) && have >= need;
+
+    private IEnumerable<string> Uncounted =>
+        _lack switch
+        {
+            CoordinatorEvent.WaitingForNodes(var counted, _) when counted < _present.Count => _present,
+            CoordinatorEvent.WaitingForParties(var missing) => missing.Select(_run.Names.Of).Intersect(_present),
+            _ => [],
+        };
 
     private bool NamesSites => _job.Description.Sites.Count > 0;
 

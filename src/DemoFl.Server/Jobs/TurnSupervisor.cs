@@ -17,9 +17,10 @@ internal sealed class TurnSupervisor(JobSchedule schedule, JobStore store, Known
     {
         var record = schedule.RecordOf(entry);
         Handover? atCommit = null;
-        for (Task change; !running.IsCompleted; await ChangeSignal.AnyAsync([running, change], Tick, clock, CancellationToken.None))
+        for (Task[] changes; !running.IsCompleted; await ChangeSignal.AnyAsync(changes, Tick, clock, CancellationToken.None))
         {
-            change = store.Change;
+            // A short job can end between two ticks, long after its time slice.
+            changes = [running, store.Change, turn.Advance];
             if (current.Run is not { } run)
             {
                 continue;

@@ -42,7 +42,7 @@ internal sealed class ScriptedNode : IDisposable
 
     /// <summary>Joins; with the key of an earlier node, as that node in another life.</summary>
     public static async Task<ScriptedNode> JoinAsync(
-        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool hasData = true)
+        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool hasData = true, uint keptJobs = 0)
     {
         var node = new ScriptedNode(channel, name, key ?? IdentityKey.Create());
         await node._control.RequestStream.SayInTimeAsync(new NodeFrame
@@ -62,7 +62,7 @@ internal sealed class ScriptedNode : IDisposable
             JoinStatement.CurrentVersion, node.Run, Field.Hash(challenge.Challenge, "challenge"), binding, node.Id, node.Incarnation);
         await node._control.RequestStream.SayInTimeAsync(new NodeFrame
         {
-            Proof = new JoinProof { Signature = Field.Of(node.Key.Sign(JoinStatement.Domain, statement.Statement())) },
+            Proof = new JoinProof { Signature = Field.Of(node.Key.Sign(JoinStatement.Domain, statement.Statement())), KeptJobs = keptJobs },
         }, CancellationToken.None);
         var accepted = await node.ExpectAsync(f => f.Accepted);
         node.Call = new CallOptions(new Metadata { { SessionTable.TokenHeader, accepted.Session.ToStringUtf8() } }, cancellationToken: node._patience.Token);

@@ -55,14 +55,15 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
         string folder,
         ITrustPolicy? trust = null,
         bool hasPrivateJobs = false,
-        CoordinatorRules? rules = null
+        CoordinatorRules? rules = null,
+        TimeSpan? slice = null
     )
     {
         var service = new TestService();
         service.Rules = rules ?? service.Rules;
         string token = ScriptedJobs.Authorization.Value.Split(' ')[1];
         var settings = TestServer.Settings(folder, service._key) with { HttpPort = 0, AdminToken = new AdminToken(token) };
-        settings = settings with { Trust = trust ?? settings.Trust, HasPrivateJobs = hasPrivateJobs };
+        settings = settings with { Trust = trust ?? settings.Trust, HasPrivateJobs = hasPrivateJobs, TimeSlice = slice };
         service._server = await JobServer.StartAsync(settings, service, service.Log.Configure, service.Clock);
         service._channel = GrpcChannel.ForAddress(service._server.Address);
         service._pages = new HttpClient { BaseAddress = service._server.Pages };
@@ -88,11 +89,11 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     }
 
     /// <summary>Joins the next run that waits for a node.</summary>
-    public async Task<ScriptedNode> JoinAsync(string name, IdentityKey? key = null)
+    public async Task<ScriptedNode> JoinAsync(string name, IdentityKey? key = null, uint keptJobs = 0)
     {
         await UntilAsync(async () => (await StatusAsync()).Phase == nameof(CoordinatorPhase.Gathering));
         var channel = GrpcChannel.ForAddress(_server.Address);
-        var node = await ScriptedNode.JoinAsync(channel, name, key: key);
+        var node = await ScriptedNode.JoinAsync(channel, name, key: key, keptJobs: keptJobs);
         _owned.AddRange([node, channel]);
         return node;
     }

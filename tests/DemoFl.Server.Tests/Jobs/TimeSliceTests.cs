@@ -92,6 +92,25 @@ public sealed class TimeSliceTests
         }
     }
 
+    [Fact]
+    public async Task Slice_ThatIsOverAtTheFirstRound_EndsAtItsCommitWithoutATick()
+    {
+        using var folder = new TemporaryFolder();
+        var slice = TimeSpan.FromMilliseconds(1);
+        await using var service = await TestService.StartAsync(folder.Path, slice: slice);
+        await service.SubmitAsync();
+        await service.UntilAsync(async () => (await service.StatusAsync()).Phase == nameof(CoordinatorPhase.Gathering));
+        await service.SubmitAsync();
+        service.Clock.Advance(slice);
+
+        var node = await service.JoinAsync("north", keptJobs: Kept);
+        await node.ExpectRoundAsync();
+        await service.UntilAsync(async () => (await service.StatusAsync()).Round == 1 && service.Current.Run!.Loop.YieldsAtCommit);
+        await node.UploadAsync(1, new float[Some.Model.Layout.Length]);
+
+        await service.UntilAsync(2, job => job.State == JobState.Running);
+    }
+
     private void Submit(params string[] authors)
     {
         foreach (string author in authors)

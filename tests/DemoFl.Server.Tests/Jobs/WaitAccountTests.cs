@@ -208,6 +208,57 @@ public sealed class WaitAccountTests : FolderTests
         await SaysAsync(service, $"0 of 1 parties joined; south (online, and can join at the job's next turn); {Fails}");
     }
 
+    [Fact]
+    public async Task LongWait_TheOwnerApproves_KeepsTheTurnWhileTheSiteMayJoin()
+    {
+        using var south = IdentityKey.Create();
+        await using var service = await StartAsync(kMin: 1);
+        service.Rules = service.Rules with { MinimumNodes = 1 };
+        StandBy(service, south, HoldKind.Approval);
+        await service.SubmitAsync();
+        await StallAsync(service, present: 0);
+        service.Clock.Advance(2 * JobSchedule.Grace);
+        await SaysAsync(service, $"0 of 1 parties joined; south (Approval); {Fails}");
+
+        StandBy(service, south);
+        await service.SubmitAsync();
+
+        // The queue decides about the turn between these two accounts.
+        StandBy(service, south, HoldKind.Loading);
+        await SaysAsync(service, $"0 of 1 parties joined; south (Loading); {Fails}");
+        StandBy(service, south);
+        await SaysAsync(service, $"0 of 1 parties joined; south (not joined); {Fails}");
+        Assert.Equal(JobState.Waiting, (await service.ShowAsync(2)).State);
+        service.Clock.Advance(JobSchedule.Grace);
+        await service.UntilAsync(2, job => job.State == JobState.Running);
+    }
+
+    [Fact]
+    public async Task LastSite_ConnectedButNotYetCounted_KeepsTheTurn()
+    {
+        using var key = IdentityKey.Create();
+        await using var service = await StartAsync(kMin: 1);
+        service.Rules = service.Rules with { MinimumNodes = 1 };
+        StandBy(service, key);
+        await service.SubmitAsync();
+        await StallAsync(service, present: 0);
+        await service.SubmitAsync();
+
+        var south = await WhileTheRunIsBusyAsync(service, JoinAsync);
+
+        await service.UntilAsync(async () => (await service.StatusAsync()).Round == 1);
+        await south.UploadAsync(1, new float[Some.Model.Layout.Length]);
+        await service.UntilAsync(async () => (await service.StatusAsync()).Round == 2);
+        Assert.Equal(0, (await service.ShowAsync(2)).StartedUnixMs);
+
+        async Task<ScriptedNode> JoinAsync()
+        {
+            var node = await service.JoinAsync("south", key);
+            await LookUntilAsync(service, job => job.Waiting.StartsWith("1 of 1 parties joined", StringComparison.Ordinal));
+            return node;
+        }
+    }
+
     [Theory]
     [InlineData(10, false, "the job ends at 1970-01-01 00:10:00Z (party-deadline), or later if another has a turn first")]
     [InlineData(30, false, "it fails after 1970-01-01 00:20:00Z (gather-deadline)")]
@@ -254,6 +305,30 @@ public sealed class WaitAccountTests : FolderTests
         }
 
         return job;
+    }
+
+    /// <summary>Keeps the run's state machine from its next step during some work.</summary>
+    private static async Task<T> WhileTheRunIsBusyAsync<T>(TestService service, Func<Task<T>> work)
+    {
+        using var isDone = new ManualResetEventSlim();
+        var busy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var looking = Task.Run(() => service.Current.Run!.Loop.Look(_ => Block()));
+        await busy.Task;
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            isDone.Set();
+            await looking;
+        }
+
+        void Block()
+        {
+            busy.SetResult();
+            isDone.Wait();
+        }
     }
 
     private static async Task StallAsync(TestService service, uint present = 1)
