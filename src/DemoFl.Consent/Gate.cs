@@ -60,8 +60,14 @@ internal sealed record Gate
         var request = filed is [] ? null : Requests?.Announce(filed[0], Job, isNew: added is not []);
 
         // The owner may have approved since the sections were judged.
-        var waiting = undecided.Select(section => new Objection(section, LastDecision(section.Place, section.Ask.Id)!));
-        return new Verdict([.. waiting.Where(objection => objection.Decision.State != RequestState.Approved), .. denials], request);
+        var latest = undecided.Select(section => new Objection(section, LastDecision(section.Place, section.Ask.Id)!));
+        var byApproval = latest.ToLookup(objection => objection.Decision.State == RequestState.Approved);
+        foreach (var (section, decision) in byApproval[true])
+        {
+            NoteUse(section.Place, decision.Ask);
+        }
+
+        return new Verdict([.. byApproval[false], .. denials], request);
     }
 
     /// <summary>The same in a round. If the job waits, the node leaves the run instead of declining, so other jobs go on.</summary>
@@ -87,6 +93,21 @@ internal sealed record Gate
 
     /// <summary>The grant under an ask's ID, for any version of the data; null if there is none.</summary>
     public Grant? GrantOf(ConsentPlace place, string id) => GrantIn(LastDecision(place, id));
+
+    /// <summary>Returns whether there is such a grant, and notes that the job uses it.</summary>
+    public bool Use(ConsentPlace place, string id)
+    {
+        if (GrantOf(place, id) is not { } grant)
+        {
+            return false;
+        }
+
+        NoteUse(place, grant.Ask);
+        return true;
+    }
+
+    /// <summary>Judges the findings anew whose approval the job has used. One that the owner has revoked is put to her again.</summary>
+    public Verdict DecideOnUsed() => Decide([.. Requests!.Used.TakenBack(Job!)]);
 
     /// <summary>Whether a stored grant covers a section. Nothing is asked.</summary>
     public bool Covers(Section section) => GrantOf(section.Place, section.Ask.Id)?.Covers(section.Ask) == true;
@@ -134,6 +155,7 @@ internal sealed record Gate
         bool isCovered = GrantIn(stored)?.Covers(section.Ask) == true;
         if (isCovered && stored!.PassedAt is null)
         {
+            NoteUse(section.Place, stored.Ask);
             return true;
         }
 
@@ -144,6 +166,14 @@ internal sealed record Gate
         }
 
         return isCovered || PassesInProject(section, stored);
+    }
+
+    private void NoteUse(ConsentPlace place, Ask approved)
+    {
+        if (approved.IsFinding && Job is not null)
+        {
+            Requests?.Used.Add(Job, place, approved);
+        }
     }
 
     private bool PassesInProject(Section section, Decision? stored)

@@ -72,6 +72,7 @@ internal sealed class ColumnReadings
         ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
         {
             request = readings.Pin(pins);
+            readings.UseApprovals(pins);
             if (key is not null && readings.IsFirst(pins, key))
             {
                 pins.Add(new ReadingPin(key));
@@ -146,6 +147,19 @@ internal sealed class ColumnReadings
             Details = [.. open.Select(entry => entry.Line).Distinct()],
             Summary = RequestRatings.OfReading(openColumns, askedColumns),
         };
+    }
+
+    /// <summary>A reading that is in force only by a request is so for as long as that stays approved.</summary>
+    private void UseApprovals(ReadingPins pins)
+    {
+        foreach (var (_, reading) in _asked.Where(asked => !Array.Exists(_accepted, asked.Reading.IsSameAs)))
+        {
+            var inForce = pins.Pins.FindAll(pin => pin.Reading.IsSameAs(reading) && Holds(pin.Request));
+            if (inForce is [var first, ..] && inForce.TrueForAll(pin => pin.Request is not ""))
+            {
+                _source.Consent.Use(first.Request);
+            }
+        }
     }
 
     private bool Holds(string request)

@@ -18,6 +18,9 @@ internal sealed class NodeRequests(string state, string node, Action<Request> an
     /// <summary>The first verdict that has made each job wait in its present round, by run.</summary>
     private readonly Dictionary<string, Verdict> _awaited = [];
 
+    /// <inheritdoc cref="UsedGrants"/>
+    public UsedGrants Used { get; } = new(state, node);
+
     /// <inheritdoc cref="RequestIndex.Lock"/>
     public FileStream Lock() => _index.Lock();
 

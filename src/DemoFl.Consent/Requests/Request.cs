@@ -16,9 +16,6 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
     /// <summary>The digest of the ask that the owner has read since she last decided; empty for none.</summary>
     public string ShownVersion => new DecisionStore(Place).ShownVersionOf(Ask.Id);
 
-    /// <summary>The owner's present decision on this version of the ask; null if another has replaced it, or it cannot be read.</summary>
-    public Decision? ReadAgain() => new DecisionStore(Place).FindReadable(Ask.Id) is { } found && IsAsSeen(found) ? found : null;
-
     /// <summary>Records the owner's decision. <see cref="RequestState.Pending"/> revokes one.</summary>
     /// <returns>False, and nothing is decided, if the ask has since changed or gone.</returns>
     /// <exception cref="FormatException">The note cannot be sent.</exception>

@@ -12,4 +12,5 @@ namespace DemoFl.Consent;
 [JsonSerializable(typeof(Dictionary<string, int>))]
 [JsonSerializable(typeof(ListedSection[]))]
 [JsonSerializable(typeof(ProjectTerms))]
+[JsonSerializable(typeof(UsedGrant[]))]
 internal sealed partial class ConsentJson : JsonSerializerContext;

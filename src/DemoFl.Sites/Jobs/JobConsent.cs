@@ -199,10 +199,19 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
             throw new NoAnswerException(DenialNote.AddTo(Withdrawn, NoteOf(job)));
         }
 
-        Waits.RequireStillApproved(job);
         if (job is { Declaration.IsAllowedByDefault: true, Brief.Number: > 0 })
         {
             _firstTraining ??= $"{job.Run}";
+        }
+    }
+
+    /// <summary>Returns unless the owner has denied or revoked a finding whose approval the job has used.</summary>
+    /// <inheritdoc cref="RequireStillApproved" path="/exception"/>
+    public void RequireUsedApprovals(JobOffer job)
+    {
+        if (GateWithoutProject(job).DecideOnUsed().Blocking is { } objection)
+        {
+            throw new NoAnswerException(objection.WithNote(Withdrawn));
         }
     }
 
@@ -222,7 +231,6 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <summary>Ends the requests of the jobs that have ended, given by run and number, and tells the owner. Thread-safe.</summary>
     public void Forget(Func<string, uint, bool> hasEnded)
     {
-        Waits.Forget(hasEnded);
         var withdrawn = _requests.Close(hasEnded).Where(ended => ended.Job > 0);
         foreach (var ofJob in withdrawn.GroupBy(ended => ended.Job, ended => ended.Section))
         {

@@ -83,6 +83,7 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         void BeforeAnswer(JobOffer current)
         {
             code?.Permit.Require();
+            Consent.RequireUsedApprovals(current);
             if (code is FunctionsJob)
             {
                 // Its permit covers the job too, and each call checks the data itself.

@@ -46,6 +46,8 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
     private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
     private readonly IdentityKey _key = IdentityKey.Create();
     private readonly List<Task> _running = [];
+    private readonly Dictionary<string, CancellationTokenSource> _nodeStops = [];
+    private Func<string, Task> _runNode = null!;
     private JobServer _server = null!;
 
     private ProjectService() { }
@@ -209,6 +211,17 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         File.Move(Folder["next"], Folder["north.csv"], overwrite: true);
     }
 
+    /// <summary>Stops a site's node, acts while it is down, and starts another on its folder.</summary>
+    public async Task RestartAsync(string site, Action meanwhile)
+    {
+        int index = Array.IndexOf(Sites, site);
+        using var stop = _nodeStops[site];
+        await stop.CancelAsync();
+        await _running[index].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        meanwhile();
+        _running[index] = _runNode(site);
+    }
+
     public void On(string node, NodeEvent happened) => Observe?.Invoke(node, happened);
 
     public async ValueTask DisposeAsync()
@@ -218,6 +231,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         await Task.WhenAll(_running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _server.DisposeAsync();
         _key.Dispose();
+        _nodeStops.Values.ToList().ForEach(stop => stop.Dispose());
         _stop.Dispose();
         Folder.Dispose();
     }
@@ -248,11 +262,19 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
         var levels = policy.Levels ?? new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict };
         var owners = policy with { Levels = levels };
-        _running.AddRange(Sites.Select(name => Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), owners))));
+        _runNode = RunAsync;
+        _running.AddRange(Sites.Select(RunAsync));
         await OnlineNodes.AwaitAsync(_server, _running);
+
+        Task RunAsync(string name)
+        {
+            var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            _nodeStops[name] = stop;
+            return Task.Run(() => RunNodeAsync(name, new RosterTrust(roster), owners, stop.Token));
+        }
     }
 
-    private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy)
+    private async Task RunNodeAsync(string name, ITrustPolicy trust, OwnerPolicy policy, CancellationToken stop)
     {
         using var owner = new DataOwner(policy, Folder[name]);
         string table = HasRelativePaths ? Path.GetRelativePath(".", Folder[$"{name}.csv"]) : Folder[$"{name}.csv"];
@@ -264,7 +286,7 @@ internal sealed class ProjectService : INodeObserver, IAsyncDisposable
             OwnFunctions = table => new SumOfAges(table!),
             OwnMarks = Marks,
         };
-        await host.RunAsync(NullLoggerFactory.Instance, _stop.Token);
+        await host.RunAsync(NullLoggerFactory.Instance, stop);
     }
 
     private JobClient Connect(CancellationToken cancellation) => Connect(Folder["token"], cancellation);

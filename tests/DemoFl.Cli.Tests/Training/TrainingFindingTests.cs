@@ -163,6 +163,59 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
+    public async Task Continue_AnEarlierJobsApprovalIsRevoked_StopsTheAnswers()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        sites.AcceptsFindings = true;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1", "on-party-lost=continue");
+        sites.AcceptsFindings = false;
+        uint job = await StartEndlessAsync(sites, "on-party-lost=continue");
+
+        Assert.True(FindingAt(sites.Service, "north").Decide(RequestState.Pending));
+
+        await sites.Service.FailureAsync(job, "its owner has withdrawn the job's approval");
+    }
+
+    [Theory]
+    [InlineData(AskKind.Filter)]
+    [InlineData(AskKind.Reading)]
+    public async Task FilterOrReading_AnEarlierJobsApprovalIsRevoked_StopsTheAnswers(string kind)
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        var service = sites.Service;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1");
+        string schema = await File.ReadAllTextAsync(service.Folder["died.json"]);
+        string changed = schema.Replace("\"number\"", "\"number\", \"missingValues\": [\"97\"]", StringComparison.Ordinal);
+        string key = kind == AskKind.Filter ? "where=lab <= 20" : $"schema={service.Folder.Write("changed.json", changed)}";
+        uint earlier = await sites.SubmitAsync("died", "solver=sgd", "rounds=1", key);
+        var end = service.EndOfAsync(earlier);
+        await StandingFederation.PollAsync(() => sites.Decide() && end.IsCompleted);
+        uint job = await StartEndlessAsync(sites, key);
+
+        Assert.True(FindingAt(service, "north", kind).Decide(RequestState.Pending));
+
+        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+    }
+
+    [Fact]
+    public async Task Rows_TheirApprovalIsRevokedWhileTheNodeIsDown_AnswersOnlyAfterAnotherApproval()
+    {
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        var service = sites.Service;
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1");
+        sites.Write("north", sites.RowsAt("north")[1..]);
+        sites.AcceptsFindings = true;
+        uint job = await StartEndlessAsync(sites);
+
+        await service.RestartAsync("north", () => Assert.True(FindingAt(service, "north").Decide(RequestState.Pending)));
+
+        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+        int committed = (int)(await service.EndOfAsync(job)).RoundsCommitted;
+        await sites.JobCommandAsync("resume", $"{job}");
+        await UntilSumsAsync(sites, job, sums: committed + 3);
+    }
+
+    [Fact]
     public async Task Continue_OneOwnerDenies_TheJobDoesNotGoOnWithoutHerSite()
     {
         await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
@@ -216,20 +269,26 @@ public sealed class TrainingFindingTests
         return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
     }
 
-    private static FiledSection FindingAt(ProjectService service, string site)
+    private static FiledSection FindingAt(ProjectService service, string site, string kind = AskKind.Question)
     {
         var sections = service.RequestsAt(site).SelectMany(request => request.Request.Sections);
-        return sections.Single(section => section.Ask.Kind == AskKind.Question);
+        return sections.Single(section => section.Ask.Kind == kind);
     }
 
     /// <summary>Submits training that does not end, and lets the owners decide until it is well past its preparation.</summary>
     private static async Task<uint> StartEndlessAsync(TrainingConsortium sites, params string[] keys)
     {
         uint job = await sites.SubmitAsync("died", ["solver=sgd", "rounds=100000", "evaluate=false", .. keys]);
-        int sums = 0;
-        _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref sums, PartiesSummedIn(line) is null ? 0 : 1));
-        await StandingFederation.PollAsync(() => sites.Decide() && sums > 10);
+        await UntilSumsAsync(sites, job, sums: 10);
         return job;
+    }
+
+    /// <summary>Lets the owners decide until a job has more than so many sums.</summary>
+    private static async Task UntilSumsAsync(TrainingConsortium sites, uint job, int sums)
+    {
+        int seen = 0;
+        _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref seen, PartiesSummedIn(line) is null ? 0 : 1));
+        await StandingFederation.PollAsync(() => sites.Decide() && seen > sums);
     }
 
     /// <summary>Approves each owner's request for the job, and waits until each is asked about a finding of its first round.</summary>

@@ -29,11 +29,11 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>Whether a question is about the sites of training.</summary>
     public static bool IsOfTraining(Ask question) => question.Terms.StartsWith("question: training\nsites: ", StringComparison.Ordinal);
 
-    /// <summary>Whether the owner has approved training with these parties, or their adoption.</summary>
+    /// <summary>Whether the owner has approved training with these parties, or their adoption. The job then uses that.</summary>
     public bool AreApproved(string[] parties)
     {
         var adoption = new Ask(AskKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "");
-        return source.Consent.IsApproved(RequestOf(parties, "training").Id) || source.Consent.IsApproved(adoption.Id);
+        return source.Consent.Use(RequestOf(parties, "training").Id) || source.Consent.Use(adoption.Id);
     }
 
     /// <summary>Requires approval of training or of an evaluation with a changed set of parties.</summary>
