@@ -181,7 +181,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         record.Sites.UnionWith(run.Names.Recorded);
         var reasons = new SiteReasons(record, sites, current);
         var shortage = new PartyShortage(job, run, wait, reasons, _refusals);
-        _arrivals.See(shortage.Arriving);
+        _arrivals.See(shortage.Arrivals);
         var account = WithRunDeadline(shortage.ToAccount(record.Sites), run, wait);
         var awaited = doubts.UnionBy(account.Sites, site => site.Site);
         account = account with { Sites = [.. awaited] };

@@ -28,7 +28,8 @@ internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
         _reporting.UnionWith(presence.Online.Select(node => node.Name));
         foreach (string name in names)
         {
-            _arrivals += _seen.ContainsKey(name) || _reporting.Contains(name) ? 0 : 1;
+            // A node that has just started may have been online, and yet too slow for the job that had the turn.
+            _arrivals += _seen.ContainsKey(name) ? 0 : 1;
             _seen[name] = clock.GetTimestamp();
         }
 

@@ -6,15 +6,18 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 internal sealed class SiteArrivals(TimeProvider clock)
 {
-    private Dictionary<string, long> _since = [];
+    private Dictionary<ArrivingSite, long> _since = [];
 
     /// <summary>Whether the grace of one of the arriving sites still lasts.</summary>
     public bool AreRecent => _since.Values.Any(began => clock.GetElapsedTime(began) < JobSchedule.Grace);
 
     /// <summary>Notes the sites that are arriving now, and forgets the others.</summary>
-    public void See(IEnumerable<string> arriving)
+    public void See(IEnumerable<ArrivingSite> arrivals)
     {
         long now = clock.GetTimestamp();
-        _since = arriving.ToDictionary(name => name, name => _since.GetValueOrDefault(name, now));
+        _since = arrivals.ToDictionary(arrival => arrival, arrival => _since.GetValueOrDefault(arrival, now));
     }
 }
+
+/// <summary>A site on its way into a job. Its grace begins anew once it has connected.</summary>
+internal readonly record struct ArrivingSite(string Site, bool IsConnected);
