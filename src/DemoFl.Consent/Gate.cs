@@ -94,20 +94,17 @@ internal sealed record Gate
     /// <summary>The grant under an ask's ID, for any version of the data; null if there is none.</summary>
     public Grant? GrantOf(ConsentPlace place, string id) => GrantIn(LastDecision(place, id));
 
-    /// <summary>Returns whether there is such a grant, and notes that the job uses it.</summary>
-    public bool Use(ConsentPlace place, string id)
+    /// <summary>Notes that the job relies on the approval of a finding, if the owner has ever given one under this ID.</summary>
+    public void RelyOn(ConsentPlace place, string id)
     {
-        if (GrantOf(place, id) is not { } grant)
+        if (LastDecision(place, id) is ({ State: RequestState.Approved } or { IsRevoked: true }) and { Ask: var ask })
         {
-            return false;
+            NoteUse(place, ask);
         }
-
-        NoteUse(place, grant.Ask);
-        return true;
     }
 
-    /// <summary>Judges the findings anew whose approval the job has used. One that the owner has revoked is put to her again.</summary>
-    public Verdict DecideOnUsed() => Decide([.. Requests!.Used.TakenBack(Job!)]);
+    /// <summary>The verdict on the approvals on which the job relies. One that the owner has revoked is put to her again.</summary>
+    public Verdict DecideOnUsed() => Decide([.. Requests!.Used.Revoked(Job!)]);
 
     /// <summary>Whether a stored grant covers a section. Nothing is asked.</summary>
     public bool Covers(Section section) => GrantOf(section.Place, section.Ask.Id)?.Covers(section.Ask) == true;
@@ -172,7 +169,7 @@ internal sealed record Gate
     {
         if (approved.IsFinding && Job is not null)
         {
-            Requests?.Used.Add(Job, place, approved);
+            Requests?.Used.Add(Job, place, approved.Id);
         }
     }
 
@@ -237,6 +234,7 @@ internal sealed record Gate
         new(section.Ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
         {
             WasDenied = known is { IsRefusal: true } or { WasDenied: true },
+            IsRevoked = known is { IsRevoked: true },
             Narrowed = known?.Narrowed ?? OwnedProject.InheritedScope(section),
             InheritsNarrowing = known is null or { InheritsNarrowing: true },
         };

@@ -72,7 +72,7 @@ internal sealed class ColumnReadings
         ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
         {
             request = readings.Pin(pins);
-            readings.UseApprovals(pins);
+            readings.RelyOnApprovals(pins);
             if (key is not null && readings.IsFirst(pins, key))
             {
                 pins.Add(new ReadingPin(key));
@@ -149,15 +149,15 @@ internal sealed class ColumnReadings
         };
     }
 
-    /// <summary>A reading that is in force only by a request is so for as long as that stays approved.</summary>
-    private void UseApprovals(ReadingPins pins)
+    /// <summary>Notes the approvals without which the job's readings would not be in force.</summary>
+    private void RelyOnApprovals(ReadingPins pins)
     {
         foreach (var (_, reading) in _asked.Where(asked => !Array.Exists(_accepted, asked.Reading.IsSameAs)))
         {
             var inForce = pins.Pins.FindAll(pin => pin.Reading.IsSameAs(reading) && Holds(pin.Request));
             if (inForce is [var first, ..] && inForce.TrueForAll(pin => pin.Request is not ""))
             {
-                _source.Consent.Use(first.Request);
+                _source.Consent.RelyOn(first.Request);
             }
         }
     }

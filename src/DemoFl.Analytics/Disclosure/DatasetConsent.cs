@@ -110,8 +110,8 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <summary>Whether the ask that a pinned reading rests on is still approved.</summary>
     public bool IsApproved(string id) => Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
 
-    /// <inheritdoc cref="Gate.Use"/>
-    public bool Use(string id) => Gate.Use(source.Place, id);
+    /// <inheritdoc cref="Gate.RelyOn"/>
+    public void RelyOn(string id) => Gate.RelyOn(source.Place, id);
 
     /// <summary>Whether an ID is that of a project which this job is not in, and so says nothing about this job.</summary>
     public bool IsOfOtherProject(string id)

@@ -36,7 +36,7 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
         store.ForgetShown(Ask.Id);
         return true;
 
-        Decision Decided(Decision found) => found with { State = state, Note = reason, PassedAt = null, WasDenied = false };
+        Decision Decided(Decision found) => found.SetByOwner(state) with { Note = reason, WasDenied = false };
     }
 
     /// <summary>Returns whether it was pending. The column of persons concerns the dataset and not a job, so that question stays.</summary>

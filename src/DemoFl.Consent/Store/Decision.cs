@@ -48,10 +48,23 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     /// <summary>Whether the owner has denied an earlier version, so that only she can approve this one.</summary>
     public bool WasDenied { get; init; }
 
+    /// <summary>Whether she has taken back her approval of a finding, and has approved no version of it since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRevoked { get; init; }
+
     [JsonIgnore]
     public bool IsRefusal => State is RequestState.Denied or RequestState.Ended;
 
     /// <summary>Whether the next job that needs it asks afresh.</summary>
     [JsonIgnore]
     public bool IsOver => State is RequestState.Withdrawn or RequestState.Lapsed;
+
+    /// <summary>The same after its owner has given it a state.</summary>
+    public Decision SetByOwner(RequestState state) =>
+        this with
+        {
+            State = state,
+            PassedAt = null,
+            IsRevoked = Ask.IsFinding && state != RequestState.Approved && (IsRevoked || State == RequestState.Approved),
+        };
 }

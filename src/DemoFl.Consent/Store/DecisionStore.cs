@@ -122,7 +122,7 @@ internal sealed class DecisionStore(ConsentPlace place)
 
         using var fileLock = Lock();
         Decision[] all = [.. Readable.OrderBy(decision => decision.Time)];
-        var open = all.Where(found => found.State is RequestState.Pending or RequestState.Withdrawn);
+        var open = all.Where(found => found is { State: RequestState.Pending or RequestState.Withdrawn, IsRevoked: false });
         var undecided = open.Where(found => !found.WasDenied && (found.Narrowed is null || found.InheritsNarrowing));
         var lapsed = all.Where(found => found.State == RequestState.Lapsed);
         foreach (var old in undecided.SkipLast(MaxUndecided).Concat(lapsed.SkipLast(MaxLapsed)))

@@ -115,6 +115,8 @@ internal sealed class SiteRecord : ISiteRecord
         }
     }
 
+    public void RelyOnApproval(ValueList<NodeId> sites) => Guarded(() => _requests.RelyOnApproval(IdsOf(sites)));
+
     /// <summary>Appends a job's set durably.</summary>
     public void Add(SiteSet set)
     {

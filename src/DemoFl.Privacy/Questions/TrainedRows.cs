@@ -25,6 +25,10 @@ internal sealed record TrainedRows(string Target, RowSetSketch ByRow)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Project { get; init; }
 
+    /// <summary>The ID of the request under which the owner has accepted these rows beside earlier ones, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Request { get; init; }
+
     public static string PathOf(string book) => $"{book}.trained";
 
     /// <summary>The entries beside a disclosure log, oldest first.</summary>

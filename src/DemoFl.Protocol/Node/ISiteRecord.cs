@@ -28,4 +28,7 @@ internal interface ISiteRecord
 
     /// <summary>The same for a job whose sums go on without single sites; null if the owner has approved that for these sites.</summary>
     string? AskToContinue(ValueList<NodeId> sites);
+
+    /// <summary>Notes that the job answers with these sites, so that it stops if the owner revokes an approval of them.</summary>
+    void RelyOnApproval(ValueList<NodeId> sites);
 }

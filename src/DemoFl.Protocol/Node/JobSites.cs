@@ -43,6 +43,12 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
             return new Decline(DeclineCause.ChangedSites, reason);
         }
 
+        // A set may be known only because it was approved for an earlier job.
+        if (Own?.Sites != set.Sites)
+        {
+            record.RelyOnApproval(set.Sites);
+        }
+
         return null;
     }
 

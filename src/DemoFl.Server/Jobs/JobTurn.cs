@@ -48,7 +48,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
 
     public TurnNodes Nodes { get; } = new(job);
 
-    /// <summary>Completes when the turn next advances after its start or a fault, from which on its time slice can end.</summary>
+    /// <summary>Completes when the first round opens after the turn's start or a fault. Only then can its time slice end.</summary>
     public Task Advance => _advance.Next;
 
     /// <summary>Whether a round was committed in this turn.</summary>

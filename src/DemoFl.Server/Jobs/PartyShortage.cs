@@ -42,9 +42,9 @@ internal sealed class PartyShortage
     /// <summary>Whether that holds for every absent site.</summary>
     public bool ExpectsAllSites => _absent is not [] && _absent.All(IsAboutToJoin);
 
-    /// <summary>Those sites, and the connected ones while the run has not yet counted them all.</summary>
-    public IEnumerable<ArrivingSite> Arrivals =>
-        _absent.Where(IsAboutToJoin).Union(Uncounted).Select(name => new ArrivingSite(name, IsConnected: _present.Contains(name)));
+    /// <summary>The sites that are about to join, or that are connected and may not be counted yet.</summary>
+    public ArrivingSite[] Arrivals =>
+        [.. _absent.Where(IsAboutToJoin).Union(Uncounted).Select(name => new ArrivingSite(name, _present.Contains(name)))];
 
     /// <summary>Whether a site that is about to join was a party before the job was resumed.</summary>
     public bool ExpectsReturn => _run.Members.AwaitsReturn && _expected.Any(IsAboutToJoin);

@@ -6,18 +6,26 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 internal sealed class SiteArrivals(TimeProvider clock)
 {
-    private Dictionary<ArrivingSite, long> _since = [];
+    private readonly Dictionary<ArrivingSite, long> _since = [];
 
     /// <summary>Whether the grace of one of the arriving sites still lasts.</summary>
     public bool AreRecent => _since.Values.Any(began => clock.GetElapsedTime(began) < JobSchedule.Grace);
 
     /// <summary>Notes the sites that are arriving now, and forgets the others.</summary>
-    public void See(IEnumerable<ArrivingSite> arrivals)
+    public void See(ArrivingSite[] arrivals)
     {
-        long now = clock.GetTimestamp();
-        _since = arrivals.ToDictionary(arrival => arrival, arrival => _since.GetValueOrDefault(arrival, now));
+        HashSet<string> sites = [.. arrivals.Select(arrival => arrival.Site)];
+        foreach (var gone in _since.Keys.Where(earlier => !sites.Contains(earlier.Site)))
+        {
+            _since.Remove(gone);
+        }
+
+        foreach (var arrival in arrivals)
+        {
+            _since.TryAdd(arrival, clock.GetTimestamp());
+        }
     }
 }
 
-/// <summary>A site on its way into a job. Its grace begins anew once it has connected.</summary>
+/// <summary>A site on its way into a job. Its grace begins anew when it first connects.</summary>
 internal readonly record struct ArrivingSite(string Site, bool IsConnected);

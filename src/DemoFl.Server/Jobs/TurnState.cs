@@ -36,7 +36,7 @@ internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBloc
 
 /// <summary>The nodes that the server knows to be online.</summary>
 /// <param name="Count">Their number.</param>
-/// <param name="Version">Changes when a node comes online, withdraws a refusal, or joins its first run.</param>
+/// <param name="Version">Changes when a node comes online, withdraws a refusal, or joins a run after ten minutes in none.</param>
 internal readonly record struct SiteCensus(int Count, long Version);
 
 /// <summary>The schedule's decision about the running job.</summary>

@@ -7,6 +7,7 @@ using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -21,8 +22,6 @@ namespace DemoFl.Sites;
 /// </summary>
 internal sealed class JobConsent(SiteSettings host, string name, PartyProjects projects)
 {
-    public const string Withdrawn = "its owner has withdrawn the job's approval";
-
     public static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
@@ -196,7 +195,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     {
         if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && GrantOf(job) is null)
         {
-            throw new NoAnswerException(DenialNote.AddTo(Withdrawn, NoteOf(job)));
+            throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", NoteOf(job)));
         }
 
         if (job is { Declaration.IsAllowedByDefault: true, Brief.Number: > 0 })
@@ -205,14 +204,21 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
     }
 
-    /// <summary>Returns unless the owner has denied or revoked a finding whose approval the job has used.</summary>
+    /// <summary>Returns unless the owner has denied or revoked a finding on whose approval the job relies.</summary>
     /// <inheritdoc cref="RequireStillApproved" path="/exception"/>
     public void RequireUsedApprovals(JobOffer job)
     {
-        if (GateWithoutProject(job).DecideOnUsed().Blocking is { } objection)
+        if (GateWithoutProject(job).DecideOnUsed().Blocking is not { } objection)
         {
-            throw new NoAnswerException(objection.WithNote(Withdrawn));
+            return;
         }
+
+        const string Revoked = "its owner has withdrawn an approval that the job needs";
+        string refusal = objection.IsDenial ? objection.WithNote(Revoked) : $"{Revoked}; {objection.Section.Ask.HowToApprove}";
+
+        // A job that went on without this site would reveal its update, so the decline ends the run.
+        bool mayExpose = SiteRecord.Covers(job.Terms) && !job.Terms.HasFixedParties;
+        throw new NoAnswerException(refusal) { Cause = mayExpose ? DeclineCause.ChangedSites : DeclineCause.Refused };
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>

@@ -83,13 +83,18 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         void BeforeAnswer(JobOffer current)
         {
             code?.Permit.Require();
-            Consent.RequireUsedApprovals(current);
-            if (code is FunctionsJob)
+
+            // The permit of site functions covers their job too, and each call checks the data itself.
+            if (code is not FunctionsJob)
             {
-                // Its permit covers the job too, and each call checks the data itself.
-                return;
+                CheckJobAndRows(current);
             }
 
+            Consent.RequireUsedApprovals(current);
+        }
+
+        void CheckJobAndRows(JobOffer current)
+        {
             Consent.RequireStillApproved(current, view);
             (code as CodeRun)?.Terms.CompareTable?.Invoke();
             review?.BeforeAnswer();

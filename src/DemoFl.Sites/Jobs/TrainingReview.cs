@@ -107,12 +107,9 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
         {
             // Other jobs may have been answered since this one was joined.
             var place = openPlace();
-            if (place.AsksOwner)
-            {
-                Admit(place);
-            }
-
-            EntryAt(place).AppendTo(place.Book);
+            var approved = place.AsksOwner ? RequestOf(Admit(place)) : null;
+            var entry = EntryAt(place) with { Request = approved?.Id };
+            entry.AppendTo(place.Book);
         }
 
         _isRecorded = true;
@@ -181,6 +178,7 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
             place.Consent.AwaitFurther(request);
         }
 
+        Array.ForEach(close.EarlierRequests, place.Consent.RelyOn);
         return close;
     }
 

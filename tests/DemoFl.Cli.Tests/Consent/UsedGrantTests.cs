@@ -18,7 +18,7 @@ public sealed class UsedGrantTests : FolderTests
     {
         Approve(CloseRows);
         Assert.Null(GateOf(1).Decide(new Section(Place, CloseRows)).Blocking);
-        Assert.True(GateOf(2).Use(Place, CloseRows.Id));
+        GateOf(2).RelyOn(Place, CloseRows.Id);
 
         Place.Approvals.Decide(CloseRows, Enum.Parse<RequestState>(decision));
         Assert.Equal([true, true, false], [IsStopped(1), IsStopped(2), IsStopped(3)]);
@@ -39,11 +39,28 @@ public sealed class UsedGrantTests : FolderTests
     }
 
     [Fact]
+    public void Revocation_OtherRowsAreAskedAboutAndManyRequestsFollow_StillHolds()
+    {
+        Approve(CloseRows);
+        GateOf(1).Decide(new Section(Place, CloseRows));
+        Place.Approvals.Decide(CloseRows, RequestState.Pending);
+
+        Place.Approvals.Submit(CloseRows with { Version = "second" });
+        foreach (int number in Enumerable.Range(0, 110))
+        {
+            Place.Approvals.Submit(CloseRows with { Terms = $"question: {number}\n" });
+        }
+
+        Assert.True(IsStopped(1));
+    }
+
+    [Fact]
     public void Request_WithdrawnAfterItsRevocation_IsPutToTheOwnerAgain()
     {
         Approve(CloseRows);
         GateOf(1).Decide(new Section(Place, CloseRows));
-        Place.Approvals.Decide(CloseRows, RequestState.Withdrawn);
+        Place.Approvals.Decide(CloseRows, RequestState.Pending);
+        Assert.True(new FiledSection(Place, Place.Approvals.Find(CloseRows)!).Withdraw());
 
         Assert.True(IsStopped(1));
 

@@ -9,6 +9,8 @@ namespace DemoFl.Cli.Tests.Training;
 /// <summary>The findings of training and trees wait for the owner whom they concern, and ordinary jobs have none.</summary>
 public sealed class TrainingFindingTests
 {
+    private const string Revoked = "its owner has withdrawn an approval that the job needs; its owner can approve it with `demofl approve";
+
     [Theory]
     [InlineData("solver=lbfgs")]
     [InlineData("task=trees")]
@@ -148,24 +150,38 @@ public sealed class TrainingFindingTests
         Assert.Contains("paused", await service.UntilWaitingAsync(job, "its owner has denied the job"), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Sites_TheirApprovalIsRevokedInTraining_StopsTheAnswers()
+    [Theory]
+    [InlineData("sites", 0)]
+    [InlineData("sites", 1)]
+    [InlineData("rows", 1)]
+    public async Task Change_ItsApprovalIsRevokedInTraining_StopsThatJobAndLaterOnes(string changed, int earlierJobs)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: changed == "sites" ? 4 : 3);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=3", "sites=north,east,south");
+        sites.Write("north", sites.RowsAt("north")[(changed == "rows" ? 1 : 0)..]);
         sites.AcceptsFindings = true;
+        if (earlierJobs > 0)
+        {
+            await sites.TrainAsync("died", "solver=sgd", "rounds=1");
+        }
+
         uint job = await StartEndlessAsync(sites);
 
         Assert.True(FindingAt(service, "north").Decide(RequestState.Pending));
 
-        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+        await service.FailureAsync(job, Revoked);
+        uint later = await sites.SubmitAsync("died", "solver=sgd", "rounds=1");
+        await StandingFederation.PollAsync(() => JobRequestsOf(service).Length == service.Sites.Length);
+        Array.ForEach(JobRequestsOf(service), request => request.Approve());
+        await service.FailureAsync(later, Revoked);
+        Assert.Equal(0, (int)(await service.EndOfAsync(later)).RoundsCommitted);
     }
 
     [Fact]
-    public async Task Continue_AnEarlierJobsApprovalIsRevoked_StopsTheAnswers()
+    public async Task Continue_AnEarlierJobsApprovalIsRevoked_NoRoundIsSummedWithoutHerSite()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
         sites.AcceptsFindings = true;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "on-party-lost=continue");
         sites.AcceptsFindings = false;
@@ -173,7 +189,10 @@ public sealed class TrainingFindingTests
 
         Assert.True(FindingAt(sites.Service, "north").Decide(RequestState.Pending));
 
-        await sites.Service.FailureAsync(job, "its owner has withdrawn the job's approval");
+        await sites.Service.FailureAsync(job, Revoked);
+        List<string> lines = [];
+        await sites.Service.EndOfAsync(job, lines.Add);
+        Assert.Equal([4], lines.Select(PartiesSummedIn).OfType<int>().Distinct());
     }
 
     [Theory]
@@ -194,7 +213,7 @@ public sealed class TrainingFindingTests
 
         Assert.True(FindingAt(service, "north", kind).Decide(RequestState.Pending));
 
-        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+        await service.FailureAsync(job, Revoked);
     }
 
     [Fact]
@@ -209,7 +228,7 @@ public sealed class TrainingFindingTests
 
         await service.RestartAsync("north", () => Assert.True(FindingAt(service, "north").Decide(RequestState.Pending)));
 
-        await service.FailureAsync(job, "its owner has withdrawn the job's approval");
+        await service.FailureAsync(job, Revoked);
         int committed = (int)(await service.EndOfAsync(job)).RoundsCommitted;
         await sites.JobCommandAsync("resume", $"{job}");
         await UntilSumsAsync(sites, job, sums: committed + 3);
@@ -268,6 +287,9 @@ public sealed class TrainingFindingTests
         var entry = JsonNode.Parse(line)!;
         return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
     }
+
+    private static ShownRequest[] JobRequestsOf(ProjectService service) =>
+        Array.FindAll(service.Pending, request => request.Ask.Kind == AskKind.Job);
 
     private static FiledSection FindingAt(ProjectService service, string site, string kind = AskKind.Question)
     {

@@ -13,9 +13,9 @@ public sealed class SiteArrivalTests
         var clock = Some.Clock();
         var arrivals = new SiteArrivals(clock);
 
-        bool[] recent = [Look(isConnected: false), Look(isConnected: false), Look(isConnected: true), Look(isConnected: true)];
+        bool[] connected = [false, false, true, false, true];
 
-        Assert.Equal([true, false, true, false], recent);
+        Assert.Equal([true, false, true, false, false], Array.ConvertAll(connected, Look));
 
         bool Look(bool isConnected)
         {

@@ -230,7 +230,7 @@ public sealed class WaitAccountTests : FolderTests
         await SaysAsync(service, $"0 of 1 parties joined; south (not joined); {Fails}");
         Assert.Equal(JobState.Waiting, (await service.ShowAsync(2)).State);
         service.Clock.Advance(JobSchedule.Grace);
-        await service.UntilAsync(2, job => job.State == JobState.Running);
+        await LookUntilAsync(service, job => job.State == JobState.Waiting);
     }
 
     [Fact]
@@ -313,7 +313,7 @@ public sealed class WaitAccountTests : FolderTests
         using var isDone = new ManualResetEventSlim();
         var busy = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var looking = Task.Run(() => service.Current.Run!.Loop.Look(_ => Block()));
-        await busy.Task;
+        await busy.Task.WaitAsync(TestServer.Patience);
         try
         {
             return await work();

@@ -93,5 +93,7 @@ internal sealed class GroupHistory(int k, bool ownersAgree, Tally tally)
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed) => history.Ask(exposed);
 
         public string? AskToContinue(ValueList<NodeId> sites) => history.Ask(sites);
+
+        public void RelyOnApproval(ValueList<NodeId> sites) { }
     }
 }

@@ -61,6 +61,8 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
 
         public string? AskToContinue(ValueList<NodeId> sites) => null;
 
+        public void RelyOnApproval(ValueList<NodeId> sites) { }
+
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
         {
             if (site.Approved.Contains(sites))

@@ -29,11 +29,14 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>Whether a question is about the sites of training.</summary>
     public static bool IsOfTraining(Ask question) => question.Terms.StartsWith("question: training\nsites: ", StringComparison.Ordinal);
 
-    /// <summary>Whether the owner has approved training with these parties, or their adoption. The job then uses that.</summary>
-    public bool AreApproved(string[] parties)
+    /// <summary>Whether the owner has approved training with these parties, or their adoption.</summary>
+    public bool AreApproved(string[] parties) => Array.Exists(IdsOf(parties), source.Consent.IsApproved);
+
+    /// <summary>Notes that the job relies on that approval, or on one that the owner has revoked.</summary>
+    public void RelyOnApproval(string[] parties)
     {
-        var adoption = new Ask(AskKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "");
-        return source.Consent.Use(RequestOf(parties, "training").Id) || source.Consent.Use(adoption.Id);
+        string[] ids = IdsOf(parties);
+        Array.ForEach(Array.Find(ids, source.Consent.IsApproved) is { } approved ? [approved] : ids, source.Consent.RelyOn);
     }
 
     /// <summary>Requires approval of training or of an evaluation with a changed set of parties.</summary>
@@ -111,6 +114,9 @@ internal sealed class SiteRequests(OwnerTableSource source)
         );
 
     private static bool IsCompared(LoggedQuestion question) => question.Sites is not [] && question.Level != ProtectionLevel.Audited.Name();
+
+    private static string[] IdsOf(string[] parties) =>
+        [RequestOf(parties, "training").Id, new Ask(AskKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "").Id];
 
     private static Ask RequestOf(string[] parties, string work) =>
         new(AskKind.Question, $"question: {work}\nsites: {GroupOf(parties)}\n", $"{work} with a changed set of {parties.Length} sites");

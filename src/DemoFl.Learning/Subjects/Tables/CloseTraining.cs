@@ -29,6 +29,7 @@ internal sealed class CloseTraining
         var same = Array.FindAll(distances, other => other.Persons == 0);
         var close = Array.FindAll(distances, other => other.Persons > 0);
         Exists = close is not [];
+        EarlierRequests = [.. same.Select(known => known.Earlier.Request).OfType<string>()];
         _unreleased = Array.FindAll(close, other => !IsReleased(other.Earlier, other.Persons) && !IsComparedByProject(other.Earlier));
 
         bool IsReleased(TrainedRows other, int persons) => same.Any(known => known.Earlier.DistanceBelow(minRows, other) >= persons);
@@ -38,6 +39,9 @@ internal sealed class CloseTraining
 
     /// <summary>Whether an earlier model has nearly the same rows, even if the owner has accepted that before.</summary>
     public bool Exists { get; }
+
+    /// <summary>The IDs of the requests under which she has accepted these very rows for earlier models.</summary>
+    public string[] EarlierRequests { get; }
 
     /// <summary>The request that the job needs; null if it needs none.</summary>
     /// <param name="version">See <see cref="TrainingRows.Version"/>.</param>
