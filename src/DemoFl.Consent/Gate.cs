@@ -157,7 +157,7 @@ internal sealed record Gate
         }
 
         // A project speaks for the owner only where she has not spoken herself.
-        if (stored is { IsRefusal: true } or { WasDenied: true } || DenialOf(section) is not null)
+        if (stored is { IsRefusal: true } or { WasDenied: true } or { IsRevoked: true } || DenialOf(section) is not null)
         {
             return false;
         }

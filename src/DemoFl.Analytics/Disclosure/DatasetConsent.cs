@@ -110,6 +110,8 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <summary>Whether the ask that a pinned reading rests on is still approved.</summary>
     public bool IsApproved(string id) => Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
 
+    public bool IsRevoked(string id) => Gate.LastDecision(source.Place, id) is { IsRevoked: true };
+
     /// <inheritdoc cref="Gate.RelyOn"/>
     public void RelyOn(string id) => Gate.RelyOn(source.Place, id);
 

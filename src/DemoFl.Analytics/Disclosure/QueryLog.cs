@@ -16,6 +16,7 @@ namespace DemoFl.Learning;
 internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = null)
 {
     private (string Group, TableQuery Query)? _recorded;
+    private (Hash256 Statement, byte[] Signature)? _signed;
 
     /// <summary>Whether the owner has approved the question in spite of a rule.</summary>
     private bool _isWaived;
@@ -73,6 +74,17 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
     /// <summary>Answers a question's first dry run at level strict, or a round that a changed set of sites adds to it.</summary>
     public PartyAnswer Begin(SiteChangeRound round, TableQuery query, ulong noisyQuestion) =>
         new SiteChangeParty(source, this, round, query, noisyQuestion).Answer();
+
+    /// <summary>The same signature at each call. Signing is randomised, and a short answer takes a signature in several rounds.</summary>
+    public byte[] SignatureOf(IPartyNode node, Hash256 statement)
+    {
+        if (_signed?.Statement != statement)
+        {
+            _signed = (statement, node.Sign(statement));
+        }
+
+        return _signed.Value.Signature;
+    }
 
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
     public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>

@@ -45,7 +45,7 @@ internal sealed record Ask(string Kind, string Terms, string Title)
     [JsonIgnore]
     public bool IsOptional => Kind is AskKind.Figures or AskKind.Person;
 
-    /// <summary>Whether it is about what answers reveal. Unlike a job or a plan, it is not asked about again for each answer.</summary>
+    /// <summary>Whether it is about what answers reveal. Unlike a job or a plan, a finding is put to the gate only once.</summary>
     [JsonIgnore]
     public bool IsFinding =>
         Kind is AskKind.Question or AskKind.Cohort or AskKind.Reading or AskKind.Filter or AskKind.Sites or AskKind.Guarantee;

@@ -59,12 +59,12 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     [JsonIgnore]
     public bool IsOver => State is RequestState.Withdrawn or RequestState.Lapsed;
 
-    /// <summary>The same after its owner has given it a state.</summary>
-    public Decision SetByOwner(RequestState state) =>
-        this with
-        {
-            State = state,
-            PassedAt = null,
-            IsRevoked = Ask.IsFinding && state != RequestState.Approved && (IsRevoked || State == RequestState.Approved),
-        };
+    /// <summary>This decision with the state that its owner gives it.</summary>
+    public Decision SetByOwner(RequestState state)
+    {
+        // A pending version may have replaced the approval of an earlier one, on which a job still relies.
+        bool takesBack = State == RequestState.Approved || (State == RequestState.Pending && state == RequestState.Pending);
+        bool isRevoked = Ask.IsFinding && state != RequestState.Approved && (IsRevoked || takesBack);
+        return this with { State = state, PassedAt = null, IsRevoked = isRevoked };
+    }
 }

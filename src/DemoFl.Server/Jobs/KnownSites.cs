@@ -28,7 +28,7 @@ internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
         _reporting.UnionWith(presence.Online.Select(node => node.Name));
         foreach (string name in names)
         {
-            // A node that has just started may have been online, and yet too slow for the job that had the turn.
+            // This counts as an arrival even for a node that is online, because it may have been too slow for an earlier turn.
             _arrivals += _seen.ContainsKey(name) ? 0 : 1;
             _seen[name] = clock.GetTimestamp();
         }

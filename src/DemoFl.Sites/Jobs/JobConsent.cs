@@ -216,7 +216,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         const string Revoked = "its owner has withdrawn an approval that the job needs";
         string refusal = objection.IsDenial ? objection.WithNote(Revoked) : $"{Revoked}; {objection.Section.Ask.HowToApprove}";
 
-        // A job that went on without this site would reveal its update, so the decline ends the run.
+        // A job that continued without this site would reveal its update, so the decline ends the run.
         bool mayExpose = SiteRecord.Covers(job.Terms) && !job.Terms.HasFixedParties;
         throw new NoAnswerException(refusal) { Cause = mayExpose ? DeclineCause.ChangedSites : DeclineCause.Refused };
     }

@@ -185,7 +185,7 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
     private CloseTraining Compare(OwnerTableSource place)
     {
         bool isWholeCohort = place.Project is { } project && project.Terms.Where == _job.Terms.Filter;
-        return new CloseTraining(EntryAt(place), TrainedRows.Read(place.Book), minRows, isWholeCohort);
+        return new CloseTraining(EntryAt(place), TrainedRows.Read(place.Book), minRows, isWholeCohort, place.Consent.IsRevoked);
     }
 
     private Ask? RequestOf(CloseTraining close) => close.ToRequest(_rows!.Version, _job.Terms.Table?.ColumnNames ?? []);

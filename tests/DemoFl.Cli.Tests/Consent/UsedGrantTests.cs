@@ -28,7 +28,7 @@ public sealed class UsedGrantTests : FolderTests
     }
 
     [Fact]
-    public void Approval_AnotherJobAsksAboutOtherRows_StillHolds()
+    public void Approval_AnotherJobAsksAboutOtherRows_HoldsUntilThatIsRevoked()
     {
         Approve(CloseRows);
         GateOf(1).Decide(new Section(Place, CloseRows));
@@ -36,6 +36,8 @@ public sealed class UsedGrantTests : FolderTests
         Assert.NotNull(GateOf(2).Decide(new Section(Place, CloseRows with { Version = "second" })).Blocking);
 
         Assert.False(IsStopped(1));
+        Place.Approvals.Decide(CloseRows with { Version = "second" }, RequestState.Pending);
+        Assert.True(IsStopped(1));
     }
 
     [Fact]

@@ -173,6 +173,13 @@ public sealed class TrainingFindingTests
         await service.FailureAsync(job, Revoked);
         uint later = await sites.SubmitAsync("died", "solver=sgd", "rounds=1");
         await StandingFederation.PollAsync(() => JobRequestsOf(service).Length == service.Sites.Length);
+        if (changed == "rows")
+        {
+            var request = service.RequestsAt("north").Single(shown => shown is { IsPending: true, Ask.Kind: AskKind.Job }).Request;
+            Assert.Contains(request.Sections, section => section is { Ask.Kind: AskKind.Question, State: RequestState.Pending });
+            return;
+        }
+
         Array.ForEach(JobRequestsOf(service), request => request.Approve());
         await service.FailureAsync(later, Revoked);
         Assert.Equal(0, (int)(await service.EndOfAsync(later)).RoundsCommitted);
@@ -217,12 +224,11 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
-    public async Task Rows_TheirApprovalIsRevokedWhileTheNodeIsDown_AnswersOnlyAfterAnotherApproval()
+    public async Task Sites_TheirApprovalIsRevokedWhileTheNodeIsDown_AnswersOnlyAfterAnotherApproval()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
         var service = sites.Service;
-        await sites.TrainAsync("died", "solver=sgd", "rounds=1");
-        sites.Write("north", sites.RowsAt("north")[1..]);
+        await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=3", "sites=north,east,south");
         sites.AcceptsFindings = true;
         uint job = await StartEndlessAsync(sites);
 

@@ -26,6 +26,11 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
     /// <exception cref="NoAnswerException">An approval or a signature is missing, or the dry run fails.</exception>
     public PartyAnswer Answer()
     {
+        if (source.KeepsBook && log.Book.AdoptedGroup == _group)
+        {
+            source.Consent.RelyOn(SiteRequests.AdoptionId(_group));
+        }
+
         switch (Change.Stage)
         {
             case SiteChangeStage.DryRun when NeedsConsent():
@@ -77,7 +82,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
         }
 
         long[] words = new long[Change.Parties.Length * SiteChange.SignatureWords];
-        round.Node.Sign(StatementOf(self)).CopyTo(MemoryMarshal.AsBytes(words.AsSpan(self * SiteChange.SignatureWords)));
+        log.SignatureOf(round.Node, StatementOf(self)).CopyTo(MemoryMarshal.AsBytes(words.AsSpan(self * SiteChange.SignatureWords)));
         return words;
     }
 

@@ -26,6 +26,8 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>The terms of the request to adopt a set of sites for exact answers.</summary>
     public static string AdoptionTerms(string group) => $"sites: {group}\n";
 
+    public static string AdoptionId(string group) => new Ask(AskKind.Sites, AdoptionTerms(group), Title: "").Id;
+
     /// <summary>Whether a question is about the sites of training.</summary>
     public static bool IsOfTraining(Ask question) => question.Terms.StartsWith("question: training\nsites: ", StringComparison.Ordinal);
 
@@ -115,8 +117,7 @@ internal sealed class SiteRequests(OwnerTableSource source)
 
     private static bool IsCompared(LoggedQuestion question) => question.Sites is not [] && question.Level != ProtectionLevel.Audited.Name();
 
-    private static string[] IdsOf(string[] parties) =>
-        [RequestOf(parties, "training").Id, new Ask(AskKind.Sites, AdoptionTerms(GroupOf(parties)), Title: "").Id];
+    private static string[] IdsOf(string[] parties) => [RequestOf(parties, "training").Id, AdoptionId(GroupOf(parties))];
 
     private static Ask RequestOf(string[] parties, string work) =>
         new(AskKind.Question, $"question: {work}\nsites: {GroupOf(parties)}\n", $"{work} with a changed set of {parties.Length} sites");

@@ -21,12 +21,19 @@ internal sealed class CloseTraining
     /// <param name="earlier">The dataset's record.</param>
     /// <param name="minRows">The fewest persons who hide each other.</param>
     /// <param name="isWholeCohort">Whether the job has its project's cohort, whose versions that project compares itself.</param>
-    public CloseTraining(TrainedRows own, IReadOnlyList<TrainedRows> earlier, int minRows, bool isWholeCohort)
+    /// <param name="isRevoked">Whether the owner has taken back her approval of the request with this ID.</param>
+    public CloseTraining(TrainedRows own, IReadOnlyList<TrainedRows> earlier, int minRows, bool isWholeCohort, Predicate<string> isRevoked)
     {
         _own = own;
         _minRows = minRows;
         var distances = earlier.Select(entry => (Earlier: entry, Persons: own.DistanceBelow(minRows, entry) ?? -1)).ToArray();
         var same = Array.FindAll(distances, other => other.Persons == 0);
+        if (same.Any(known => known.Earlier.Request is { } request && isRevoked(request)))
+        {
+            // Earlier models on these rows no longer vouch for them.
+            same = [];
+        }
+
         var close = Array.FindAll(distances, other => other.Persons > 0);
         Exists = close is not [];
         EarlierRequests = [.. same.Select(known => known.Earlier.Request).OfType<string>()];
