@@ -7,7 +7,7 @@ namespace DemoFl.Cli.Tests;
 public sealed class RevokedFindingTests
 {
     [Fact]
-    public async Task AdoptedSites_AnswerAShortQuestion_UntilAnOwnerRevokesThem()
+    public async Task AdoptedSites_AnswerAStudy_UntilAnOwnerRevokesThem()
     {
         await using var service = await ProjectService.StartAsync(sites: 4, new OwnerPolicy { Subjects = ["regression"] });
         string[] question = ["project=none", "task=regression", $"schema={service.Folder["schema.json"]}", "columns=age"];

@@ -50,6 +50,24 @@ public sealed class SiteChangeTests : InMemoryFolderTests
         Assert.Empty(await Sites.AskAsync("abcd", repeated));
     }
 
+    [Theory]
+    [InlineData("table-one columns=sex")]
+    [InlineData("table-one columns=job")]
+    public async Task Newcomer_AShortQuestionSplitsASignature_IsAdopted(string question)
+    {
+        Assert.Empty(await Sites.AskAsync("abc", question));
+        List<int> summed = [];
+        Sites.Tamper = change =>
+        {
+            summed.Add(change.Signatures.Length);
+            return change;
+        };
+
+        await Sites.ResultAsync("abcd", question);
+
+        Assert.Contains(summed, words => words % SiteChange.SignatureWords != 0);
+    }
+
     [Fact]
     public async Task Newcomer_HasOneCook_AnswersWhatNobodyHasAnswered()
     {
