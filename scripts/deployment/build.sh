@@ -73,7 +73,7 @@ build_image() {
   fi
 
   # The build has no network, and finds its packages in this machine's cache.
-  dotnet restore src/DemoFl.Cli -p:SingleFileRuntime=linux-x64 -p:Configuration=Release
+  dotnet restore src/Apps/DemoFl.Cli -p:SingleFileRuntime=linux-x64 -p:Configuration=Release
   packages=$(dotnet nuget locals global-packages --list | cut -d' ' -f2-)
   cat >"$work/Containerfile" <<TEXT
 FROM localhost/sdk

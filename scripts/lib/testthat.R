@@ -1,6 +1,6 @@
 # Tests the installed R package, and writes the outcomes as JUnit XML: testthat.R PACKAGE_FOLDER FILTER RESULTS_FILE
 # A test with a warning that it does not expect has failed.
-# If DEMOFL_HOST names the assembly of tests/DemoFl.CommandHost, the commands run in one process of it, as pytest's do.
+# If DEMOFL_HOST names the assembly of tools/differential/DemoFl.CommandHost, the commands run in one process of it, as pytest's do.
 
 python <- "/usr/bin/python3"
 

@@ -50,7 +50,7 @@ def download_packages(commit: str) -> None:
     """Otherwise, the first measurement would include the download."""
     with fresh_clone(commit) as clone:
         runtime = subprocess.check_output([sys.executable, clone / "src/python/backend/demofl_build.py"], text=True).strip()
-        seconds_of(clone, "dotnet", "restore", "src/DemoFl.Cli", "-p:Configuration=Release", f"-p:SingleFileRuntime={runtime}")
+        seconds_of(clone, "dotnet", "restore", "src/Apps/DemoFl.Cli", "-p:Configuration=Release", f"-p:SingleFileRuntime={runtime}")
 
 
 def time_demo(clone: Path) -> Figures:

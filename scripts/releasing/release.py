@@ -68,7 +68,7 @@ def write_sbom(source: Path, release: Path, version: str) -> None:
 def bundled_runtimes(source: Path) -> list[tuple[str, str]]:
     """The name and version of each runtime package that the single files' builds have restored."""
     runtimes = set()
-    for assets in source.glob("src/DemoFl.Cli/obj/*/project.assets.json"):
+    for assets in source.glob("src/Apps/DemoFl.Cli/obj/*/project.assets.json"):
         for framework in json.loads(assets.read_text(encoding="utf-8"))["project"]["frameworks"].values():
             for package in framework.get("downloadDependencies", []):
                 if package["name"].startswith(("Microsoft.NETCore.App.Runtime.", "Microsoft.AspNetCore.App.Runtime.")):

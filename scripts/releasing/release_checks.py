@@ -42,7 +42,7 @@ def require_clean(checkout: Path) -> None:
 
 def require_shipped_api(checkout: Path) -> None:
     projects = []
-    for path in sorted(checkout.glob("src/*/PublicAPI.Unshipped.txt")):
+    for path in sorted(checkout.glob("src/*/*/PublicAPI.Unshipped.txt")):
         members = [line for line in path.read_text(encoding="utf-8-sig").splitlines() if line.strip() and not line.startswith("#")]
         if members:
             projects.append(f"{path.parent.name} ({len(members)})")

@@ -52,7 +52,7 @@ public sealed class ArchitecturePageTests
     {
         const string Ambient = @"WebApplication\.Create(?!EmptyBuilder)|\.Create(Default|Application)Builder|new (Web)?HostBuilder\b";
         Assert.Empty(FilesWith(Ambient));
-        Assert.Equal(["DemoFl.Server/Hosting/BareHost.cs"], FilesWith(@"WebApplication\.CreateEmptyBuilder"));
+        Assert.Equal(["DemoFl.Relay/Hosting/BareHost.cs"], FilesWith(@"WebApplication\.CreateEmptyBuilder"));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class ArchitectureTests
     private static readonly string[] Hosted =
     [
         .. Keyless, "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Analytics", "DemoFl.Trees", "DemoFl.Ledger", "DemoFl.Jobs", "DemoFl.Wire",
-        "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Institution", "DemoFl.Consent",
+        "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Relay", "DemoFl.Node", "DemoFl.Institution", "DemoFl.Consent",
     ];
 
     public static TheoryData<string, string[]> Allowed => new()
@@ -62,13 +62,13 @@ public sealed class ArchitectureTests
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
         { "DemoFl.Coordinator", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Mesh", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "DemoFl.Server", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Consent"] },
+        { "DemoFl.Relay", [.. Keyless, "DemoFl.Privacy", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Consent"] },
         { "DemoFl.Node", [.. Keyless, "DemoFl.Analytics", "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire", "DemoFl.Consent"] },
         {
             "DemoFl.Institution",
             [
                 .. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator",
-                "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Consent",
+                "DemoFl.Mesh", "DemoFl.Relay", "DemoFl.Node", "DemoFl.Consent",
             ]
         },
         {
@@ -85,7 +85,7 @@ public sealed class ArchitectureTests
                 "DemoFl.Coordinator", "DemoFl.Node", "DemoFl.Jobs", "DemoFl.Consent",
             ]
         },
-        { "DemoFl.Sites", [.. Hosted.Except(["DemoFl.Mesh", "DemoFl.Server", "DemoFl.Institution"]), "DemoFl.JobCode"] },
+        { "DemoFl.Sites", [.. Hosted.Except(["DemoFl.Mesh", "DemoFl.Relay", "DemoFl.Institution"]), "DemoFl.JobCode"] },
         { "DemoFl.Hosting", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites"] },
         { "DemoFl.Sdk", [.. Hosted, "DemoFl.JobCode", "DemoFl.Sites", "DemoFl.Hosting"] },
         { "DemoFl.TorchSharp", ["DemoFl.Sdk", "DemoFl.Learning"] },
@@ -104,7 +104,7 @@ public sealed class ArchitectureTests
 
     /// <summary>P2 by construction: no path of references leads from a server, or from who carries envelopes, to the library that makes pair keys.</summary>
     [Theory]
-    [InlineData("DemoFl.Server")]
+    [InlineData("DemoFl.Relay")]
     [InlineData("DemoFl.Mesh")]
     public void Server_Transitively_NeverReachesChannels(string assembly)
     {

@@ -12,7 +12,7 @@ namespace DemoFl.Cli.Tests;
 public sealed class GuardedClientTests
 {
     [Theory]
-    [InlineData("DemoFl.Server")]
+    [InlineData("DemoFl.Relay")]
     [InlineData("DemoFl.Mesh")]
     [InlineData("DemoFl.Node")]
     [InlineData("DemoFl.Institution")]

@@ -25,7 +25,7 @@ public sealed partial class TaskBoundaryTests
         "DemoFl.Coordinator",
         "DemoFl.Node",
         "DemoFl.Mesh",
-        "DemoFl.Server",
+        "DemoFl.Relay",
         "DemoFl.Institution",
         "DemoFl.Hosting",
     ];

@@ -7,8 +7,8 @@ public sealed class ContractCodeTests
     private static readonly string Node = Path.Combine(Repository.Root, "tests", "DemoFl.Market.Tests", "Node");
 
     /// <summary>
-    /// After a change: <c>node tests/DemoFl.Market.Tests/Node/compile.js src/DemoFl.Market/Contract/ModelMarket.sol >
-    /// src/DemoFl.Market/Contract/ModelMarket.hex</c>.
+    /// After a change: <c>node tests/DemoFl.Market.Tests/Node/compile.js src/Tasks/DemoFl.Market/Contract/ModelMarket.sol >
+    /// src/Tasks/DemoFl.Market/Contract/ModelMarket.hex</c>.
     /// </summary>
     [CompilerTheory]
     [InlineData(nameof(ModelMarket))]
@@ -18,7 +18,7 @@ public sealed class ContractCodeTests
         using var process = Process.Start(
             new ProcessStartInfo(
                 "node",
-                [Path.Combine(Node, "compile.js"), Path.Combine(Repository.Root, "src", "DemoFl.Market", "Contract", $"{contract}.sol")]
+                [Path.Combine(Node, "compile.js"), Path.Combine(Repository.Root, "src", "Tasks", "DemoFl.Market", "Contract", $"{contract}.sol")]
             )
             {
                 RedirectStandardOutput = true,

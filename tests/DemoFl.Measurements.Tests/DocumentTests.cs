@@ -15,8 +15,8 @@ public sealed partial class DocumentTests
             "docs/reference/benchmarks.md",
             "docs/reference/benchmark-tables.md",
             "docs/develop/testing.md",
-            "tools/DemoFl.Measurements/README.md",
-            "tools/DemoFl.Chaos/README.md",
+            "tools/bench/DemoFl.Measurements/README.md",
+            "tools/chaos/DemoFl.Chaos/README.md",
         }.Select(page => Path.GetFullPath(page, Repository.Root)),
     ];
 

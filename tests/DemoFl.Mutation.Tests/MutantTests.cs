@@ -44,14 +44,14 @@ public sealed class MutantTests(Hunts hunts) : IClassFixture<Hunts>
     [Fact]
     public void Make_EditElsewhere_IsRefused()
     {
-        var stray = new Mutant("stray", "It changes what is not simulated", "none", 0, [new Edit("src/DemoFl.Node/Node.cs", ["x"], ["y"])]);
-        Assert.Contains("src/DemoFl.Node/Node.cs is neither in", Assert.Throws<MutantException>(() => hunts.Laboratory.Make(stray)).Message, StringComparison.Ordinal);
+        var stray = new Mutant("stray", "It changes what is not simulated", "none", 0, [new Edit("src/Roles/DemoFl.Node/Node.cs", ["x"], ["y"])]);
+        Assert.Contains("src/Roles/DemoFl.Node/Node.cs is neither in", Assert.Throws<MutantException>(() => hunts.Laboratory.Make(stray)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Make_ChangeThatDoesNotCompile_SaysSo()
     {
-        const string File = "src/DemoFl.Protocol/Identifiers/Slot.cs";
+        const string File = "src/Core/DemoFl.Protocol/Identifiers/Slot.cs";
         var broken = new Mutant("broken", "It is no C#", "none", 0, [new Edit(File, ["namespace DemoFl.Protocol;"], ["namespace ;"])]);
         Assert.Contains("DemoFl.Protocol does not compile", Assert.Throws<MutantException>(() => hunts.Laboratory.Make(broken)).Message, StringComparison.Ordinal);
     }

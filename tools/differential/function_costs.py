@@ -12,7 +12,7 @@ import types
 import numpy as np
 from function_hospitals import Hospitals
 
-SITE_LINK = pathlib.Path(__file__).resolve().parents[2] / "tools/DemoFl.Measurements/Bench/Latency/site_link.py"
+SITE_LINK = pathlib.Path(__file__).resolve().parents[2] / "tools/bench/DemoFl.Measurements/Bench/Latency/site_link.py"
 ROUND_TRIP = 0.1
 LARGE = 10_000_000
 MEGABYTE = 1e6

@@ -19,7 +19,7 @@ from harness.service import SITES, Service
 from study_reference import flattened
 from speed_sites import MODELS, cost_of, median_text, write_sites
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "DemoFl.Measurements" / "Bench" / "Latency"))
+sys.path.append(str(Path(__file__).resolve().parents[1] / "bench" / "DemoFl.Measurements" / "Bench" / "Latency"))
 from site_link import SiteLink  # noqa: E402
 
 IMPUTATIONS = 20

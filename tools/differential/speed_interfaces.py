@@ -20,7 +20,7 @@ await Federation.RunAsync(parties, new JobOptions { File = args[0] }, new LocalR
 
 def build_csharp(folder: Path) -> None:
     """Builds the C# program outside the repository, so that it has the runtime's default settings, as a user's has."""
-    library = Path(__file__).resolve().parents[2] / "src" / "DemoFl.Sdk" / "DemoFl.Sdk.csproj"
+    library = Path(__file__).resolve().parents[2] / "src" / "Apps" / "DemoFl.Sdk" / "DemoFl.Sdk.csproj"
     source = folder / "timed.cs"
     # As an option, the output folder would apply to the libraries too, and make them compile again.
     source.write_text(f"#:project {library}\n#:property PublishAot=false\n#:property OutDir={folder / 'csharp'}/\n{CSHARP}")

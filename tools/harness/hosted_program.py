@@ -1,4 +1,4 @@
-"""Stands in for the program: `hosted_program.py SOCKET ARGUMENT...` runs a command in tests/DemoFl.CommandHost.
+"""Stands in for the program: `hosted_program.py SOCKET ARGUMENT...` runs a command in tools/differential/DemoFl.CommandHost.
 
 The command has this process's working folder and environment. It is interrupted when this process gets a signal or ends.
 """

@@ -29,7 +29,7 @@ else:
 
 SOURCE = Path(__file__).resolve().parent.parent
 ROOT = SOURCE.parent.parent
-COMMAND_PROJECT = ROOT / "src" / "DemoFl.Cli"
+COMMAND_PROJECT = ROOT / "src" / "Apps" / "DemoFl.Cli"
 PROJECT = tomllib.loads((SOURCE / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 STEM = f"{PROJECT['name']}-{PROJECT['version']}"
 INFO = f"{STEM}.dist-info"

@@ -81,7 +81,7 @@ def pytest_configure(config):
 
 @pytest.fixture(scope="session", autouse=True)
 def command_host():
-    """If $DEMOFL_HOST names the assembly of tests/DemoFl.CommandHost, all commands run in one process of it."""
+    """If $DEMOFL_HOST names the assembly of tools/differential/DemoFl.CommandHost, all commands run in one process of it."""
     if assembly := os.environ.get("DEMOFL_HOST"):
         with CommandHost(assembly) as host:
             yield host

@@ -35,11 +35,11 @@ echo "notices for $runtime" >"$out/THIRD-PARTY-NOTICES.txt"
 def clone(tmp_path, monkeypatch):
     clone = tmp_path / "clone"
     shutil.copytree(ROOT / "src/python", clone / "src/python", ignore=shutil.ignore_patterns("tests", "examples", "__pycache__"))
-    for name in ("src/DemoFl.Cli", "protos", "scripts/lib"):
+    for name in ("src/Apps/DemoFl.Cli", "protos", "scripts/lib"):
         (clone / name).mkdir(parents=True)
     for name in ("pyproject.toml", "LICENSE", "scripts/compiling", "scripts/demofl", "scripts/lib/sdk", "scripts/lib/tuned-build"):
         shutil.copy(ROOT / name, clone / name)
-    (clone / "src/DemoFl.Cli/DemoFl.Cli.csproj").touch()
+    (clone / "src/Apps/DemoFl.Cli/DemoFl.Cli.csproj").touch()
     (clone / "dotnet").write_text(DOTNET)
     (clone / "dotnet").chmod(0o755)
     monkeypatch.setenv("PATH", f"{clone}{os.pathsep}{os.environ['PATH']}")
@@ -128,7 +128,7 @@ def test_the_script_tunes_its_first_build_but_not_the_program_and_builds_once(cl
 
     build, stop, *runs = calls_of_dotnet(clone)
     assert_tuned_with_a_compiler_server_of_its_own(build, stop)
-    assert runs == 2 * [f"gen0size= {clone}/src/DemoFl.Cli/bin/Release/net11.0/demofl.dll doctor"]
+    assert runs == 2 * [f"gen0size= {clone}/src/Apps/DemoFl.Cli/bin/Release/net11.0/demofl.dll doctor"]
 
 
 def test_the_script_shows_a_failed_build_and_stops_its_compiler_server(clone, monkeypatch):

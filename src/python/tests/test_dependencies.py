@@ -70,9 +70,9 @@ def test_an_unknown_licence_fails_the_sbom(tmp_path):
     for name in ("scripts/sbom", "scripts/lib/sdk", "scripts/lib/notices/licenses.txt", "Directory.Build.props"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
-    (tmp_path / "src/DemoFl.Cli").mkdir(parents=True)
+    (tmp_path / "src/Apps/DemoFl.Cli").mkdir(parents=True)
     locked = {"dependencies": {"net11.0": {"Bare": {"type": "Direct", "resolved": "1.0.0", "contentHash": "AA=="}}}}
-    (tmp_path / "src/DemoFl.Cli/packages.lock.json").write_text(json.dumps(locked, indent=2))
+    (tmp_path / "src/Apps/DemoFl.Cli/packages.lock.json").write_text(json.dumps(locked, indent=2))
     restore_package(tmp_path, "Bare", "1.0.0")
 
     ended = run(tmp_path, "scripts/sbom")

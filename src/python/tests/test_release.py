@@ -22,8 +22,8 @@ VERSION = release_checks.version_of(ROOT)
 COPIED = [
     "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
-    "deploy/container/Containerfile", "docs/operate/deployment.md", "src/DemoFl.Cli/packages.lock.json",
-    "tests/DemoFl.Cli.Tests/packages.lock.json", "tools/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
+    "deploy/container/Containerfile", "docs/operate/deployment.md", "src/Apps/DemoFl.Cli/packages.lock.json",
+    "tests/DemoFl.Cli.Tests/packages.lock.json", "tools/chaos/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
     "examples/methods/quantiles/Quantiles.csproj"]
 
 
@@ -35,8 +35,8 @@ class Checkout:
                 copy = folder / path.relative_to(ROOT)
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy(path, copy)
-        (folder / "src/DemoFl.Cli/PublicAPI.Shipped.txt").write_text("#nullable enable\nB\n")
-        (folder / "src/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\n")
+        (folder / "src/Apps/DemoFl.Cli/PublicAPI.Shipped.txt").write_text("#nullable enable\nB\n")
+        (folder / "src/Apps/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\n")
         self.git("init")
         self.commit()
 
@@ -68,13 +68,13 @@ def test_an_uncommitted_file_is_refused(checkout):
 
 
 def test_unshipped_api_is_refused_until_it_is_shipped(checkout):
-    (checkout.folder / "src/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\nA\nC\n")
+    (checkout.folder / "src/Apps/DemoFl.Cli/PublicAPI.Unshipped.txt").write_text("#nullable enable\nA\nC\n")
     checkout.commit()
     assert "DemoFl.Cli (2)" in checkout.refusal("--check")
 
     checkout.run("public-api", "--ship")
     checkout.commit()
-    assert (checkout.folder / "src/DemoFl.Cli/PublicAPI.Shipped.txt").read_text() == "#nullable enable\nA\nB\nC\n"
+    assert (checkout.folder / "src/Apps/DemoFl.Cli/PublicAPI.Shipped.txt").read_text() == "#nullable enable\nA\nB\nC\n"
     assert f"can be released as {VERSION}" in checkout.run("release", "--check").stdout
 
 
@@ -138,7 +138,7 @@ def test_checksums_suit_sha256sum_and_find_a_changed_file(tmp_path):
 def test_only_runtimes_count_as_bundled(tmp_path):
     names = ["Microsoft.NETCore.App.Runtime.win-x64", "Microsoft.NETCore.App.Crossgen2.linux-x64"]
     downloads = [{"name": name, "version": "[10.0.1, 10.0.1]"} for name in names]
-    assets = tmp_path / "src/DemoFl.Cli/obj/win-x64/project.assets.json"
+    assets = tmp_path / "src/Apps/DemoFl.Cli/obj/win-x64/project.assets.json"
     assets.parent.mkdir(parents=True)
     assets.write_text(json.dumps({"project": {"frameworks": {"net11.0": {"downloadDependencies": downloads}}}}))
     assert release.bundled_runtimes(tmp_path) == [(names[0], "10.0.1")]

@@ -51,7 +51,7 @@ internal static class Published
 
     public static void AssertNotices(string notices, bool withRuntime)
     {
-        var locked = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "DemoFl.Cli", "packages.lock.json")))!;
+        var locked = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository.Root, "src", "Apps", "DemoFl.Cli", "packages.lock.json")))!;
         var bundled = locked["dependencies"]![0]!
             .AsObject()
             .Where(package => (string)package.Value!["type"]! != "Project" && !NotBundled.Contains(package.Key));

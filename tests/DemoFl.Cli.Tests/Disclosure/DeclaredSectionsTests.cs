@@ -211,7 +211,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["StandardisedRisks"] = ("cox", "the rows' influences"),
         };
         var files = Directory
-            .EnumerateFiles(Path.Combine(Repository.Root, "src", "DemoFl.Analytics"), "*.cs", SearchOption.AllDirectories)
+            .EnumerateFiles(Path.Combine(Repository.Root, "src", "Tasks", "DemoFl.Analytics"), "*.cs", SearchOption.AllDirectories)
             .Where(file => AsksForASum().IsMatch(File.ReadAllText(file)));
 
         Assert.Equal(askers.Keys.Order(), files.Select(Path.GetFileNameWithoutExtension).Order());

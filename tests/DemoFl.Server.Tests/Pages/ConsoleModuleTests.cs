@@ -9,7 +9,7 @@ public sealed partial class ConsoleModuleTests
     public void Imports_OfTheConsolesModules_HaveNoCycle()
     {
         var imports = Directory
-            .GetFiles(Path.Combine(Repository.Root, "src", "DemoFl.Server", "Console"), "*.js")
+            .GetFiles(Path.Combine(Repository.Root, "src", "Roles", "DemoFl.Relay", "Console"), "*.js")
             .ToDictionary(path => Path.GetFileName(path), ImportsOf);
         Assert.Contains("words.js", imports["jobs.js"]);
 
