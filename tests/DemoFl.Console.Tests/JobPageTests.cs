@@ -1,5 +1,6 @@
 using DemoFl.Diagnostics;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
 

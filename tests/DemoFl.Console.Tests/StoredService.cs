@@ -6,6 +6,7 @@ using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 using DemoFl.V1;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Coordinator.Tests;
 

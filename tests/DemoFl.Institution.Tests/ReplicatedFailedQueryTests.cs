@@ -1,9 +1,9 @@
 using System.Text;
 using DemoFl.Institution.Tests.Alliances;
 using DemoFl.Institution.Tests.Servers;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 
 namespace DemoFl.Institution.Tests;
 

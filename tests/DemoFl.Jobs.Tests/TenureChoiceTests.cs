@@ -1,6 +1,7 @@
 using DemoFl.Coordinator.Definitions;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Trees;
 
 namespace DemoFl.Jobs.Tests;

@@ -1,3 +1,4 @@
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using static DemoFl.Trees.Tests.Columns;
 

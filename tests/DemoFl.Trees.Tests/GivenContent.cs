@@ -1,3 +1,5 @@
+using DemoFl.Rounds;
+
 namespace DemoFl.Trees.Tests;
 
 /// <summary>In-memory round content.</summary>

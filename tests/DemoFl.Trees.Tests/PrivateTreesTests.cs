@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;

@@ -1,3 +1,5 @@
+using DemoFl.Rounds;
+
 namespace DemoFl.Trees.Tests;
 
 /// <summary>Model files are byte-identical regardless of restarts and row order, and, without equal rows, of row partitioning.</summary>

@@ -1,5 +1,7 @@
 using System.Text;
+using DemoFl.Analytics;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees.Tests;
 

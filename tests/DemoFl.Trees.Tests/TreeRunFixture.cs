@@ -1,4 +1,6 @@
+using DemoFl.Analytics;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Sharing.Tests.Oracles;
 using DemoFl.Tables;

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;

@@ -1,6 +1,7 @@
+using DemoFl.Sdk;
 using TorchSharp.Modules;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>Runs a module over the rows of two tensors. The caller loads the module and sets its mode.</summary>
 internal sealed class BatchLoop

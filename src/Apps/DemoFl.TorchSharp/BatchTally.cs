@@ -1,6 +1,7 @@
+using DemoFl.Sdk;
 using TorchSharp.Modules;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>The loss and accuracy of several batches, as if they were one.</summary>
 /// <param name="criterion">The TorchSharp loss whose method the party calls. With null, a loss is the mean over a batch's rows.</param>

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Org.BouncyCastle.Crypto.Digests;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>Compares frozen weights by a few random projections, in the stored format of the Python package's fingerprint.py.</summary>
 internal static class FrozenFingerprint

@@ -1,4 +1,6 @@
-namespace DemoFl.Sdk;
+using DemoFl.Sdk;
+
+namespace DemoFl.TorchSharp;
 
 /// <summary>
 /// A party's local tensors and integer buffers after its last two rounds, of which the last may be repeated. Other jobs may run while one

@@ -1,4 +1,4 @@
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>
 /// Switches a module's mode. The layers that the owner has put in <c>eval()</c> stay so in training: frozen modules, and single layers

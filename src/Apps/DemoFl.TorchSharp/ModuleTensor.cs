@@ -1,7 +1,8 @@
 using System.IO.Enumeration;
 using DemoFl.Learning;
+using DemoFl.Sdk;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>A tensor of a module's <c>state_dict()</c>, with its role under the present modes and <c>requires_grad</c> flags.</summary>
 /// <param name="Names">Its names, of which a tied weight has several.</param>

@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Learning;
+using DemoFl.Sdk;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>
 /// Lends a module to a party for each call, and restores it afterwards. Parties can therefore share a module, and no job leaves anything

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using DemoFl.Sdk;
 using TorchSharp.Modules;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>Checks the optimiser that a party's function has returned for a round. Thread-safe.</summary>
 internal static class OptimizerChecks

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using TorchSharp.Modules;
 
-namespace DemoFl.Sdk;
+namespace DemoFl.TorchSharp;
 
 /// <summary>
 /// Corrects the layers of <c>Embedding_from_pretrained</c> and <c>EmbeddingBag_from_pretrained</c>, which compute with the given weight

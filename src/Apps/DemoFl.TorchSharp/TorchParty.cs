@@ -1,3 +1,4 @@
+using DemoFl.TorchSharp;
 using TorchSharp.Modules;
 
 namespace DemoFl.Sdk;

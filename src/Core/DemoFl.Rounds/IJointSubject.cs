@@ -1,7 +1,7 @@
 using DemoFl.Protocol;
 using DemoFl.Sharing.Replicated;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// A task whose aggregate stays secret: three leaders hold additive shares of it and reveal only the result of a three-party computation.

@@ -1,6 +1,6 @@
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The node's services to a task whose state is signed or encrypted. The identity key itself stays with the node.</summary>
 internal interface IPartyNode

@@ -2,7 +2,7 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// A task, party side. <see cref="Objection"/> and <see cref="Committed"/> run on the node's event loop and must not block.

@@ -1,6 +1,7 @@
+using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// A task, coordinator side: defines each round's request and processes its aggregate. All state needed to resume is in the

@@ -3,7 +3,7 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// The discrete Gaussian noise that this leader adds to its round sum. Each leader adds the full amount, so the others cannot reduce it by

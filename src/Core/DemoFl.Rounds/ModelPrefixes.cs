@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// The prefixes of a model's name that put a layer before it, for which parties measure their columns. An owner's policy accepts the

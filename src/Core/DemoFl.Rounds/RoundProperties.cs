@@ -1,7 +1,7 @@
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The properties of a round request that hosts need, whichever of the protocol's two messages carries it.</summary>
 internal static class RoundProperties

@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The aggregate of one round.</summary>
 /// <param name="Parties">The number of contributing parties, |B|.</param>
@@ -15,7 +17,7 @@ internal sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lan
     internal IEnumerable<NodeId>? PartyIds { get; init; }
 
     /// <summary>The driver's call that the round has asked; null in a task that makes its own questions.</summary>
-    internal Functions.AskedCall? Call { get; init; }
+    internal AskedCall? Call { get; init; }
 
     /// <summary>The sum's values as signed integers, exact as long as it stays within the ring.</summary>
     /// <exception cref="InvalidOperationException">The answers came as float32.</exception>

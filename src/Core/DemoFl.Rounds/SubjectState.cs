@@ -1,6 +1,7 @@
+using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>A task's state after a committed round. Immutable.</summary>
 internal class SubjectState

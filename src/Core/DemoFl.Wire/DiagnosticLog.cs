@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace DemoFl.Diagnostics;
+namespace DemoFl.Wire.Logging;
 
 /// <summary>For the public hosts that take a logger, which is the only reader in a program that has no sink.</summary>
 internal static partial class DiagnosticLog

@@ -1,5 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Node;

@@ -1,8 +1,8 @@
-using DemoFl.Functions;
 using DemoFl.Identity;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sites;
 

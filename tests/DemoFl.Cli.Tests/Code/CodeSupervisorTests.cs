@@ -1,8 +1,8 @@
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Code;
 

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
@@ -12,6 +11,7 @@ using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

@@ -1,10 +1,11 @@
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 using DemoFl.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

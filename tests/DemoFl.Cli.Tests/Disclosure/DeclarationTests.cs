@@ -1,6 +1,8 @@
 using System.Reflection;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Cli.Tests.Disclosure;
 

@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
+using DemoFl.Analytics;
 using DemoFl.Cli.Tests.Hosts;
-using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sharing;
 using DemoFl.Trees;
 

@@ -3,6 +3,7 @@ using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing.Replicated;
 using DemoFl.Sites;
 using DemoFl.Tables;

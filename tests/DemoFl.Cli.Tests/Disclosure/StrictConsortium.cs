@@ -1,17 +1,17 @@
 using DemoFl.Cli.Tests.Code;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
-using DemoFl.Node.Connections;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
+using DemoFl.Wire.Connections;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Tests.Disclosure;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using DemoFl.Cli.Commands.Drive;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Drivers;
 

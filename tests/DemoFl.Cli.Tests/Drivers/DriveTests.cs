@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Cli.Tests.Hosts;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Drivers;
 

@@ -1,7 +1,7 @@
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Cli.Tests.Hosts;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Drivers;

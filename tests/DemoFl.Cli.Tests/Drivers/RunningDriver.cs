@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Drivers;
 

@@ -1,7 +1,7 @@
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Drivers;
 

@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using DemoFl.Jobs;
+using DemoFl.Rounds;
 
 namespace DemoFl.Cli.Tests.Hosts;
 

@@ -1,5 +1,7 @@
 using System.Runtime.Versioning;
 using System.Threading.Channels;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Sites;

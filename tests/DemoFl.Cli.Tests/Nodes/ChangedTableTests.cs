@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Privacy;

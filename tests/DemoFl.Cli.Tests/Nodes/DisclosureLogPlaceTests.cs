@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

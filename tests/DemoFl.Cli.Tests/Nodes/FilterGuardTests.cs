@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.Jobs;
@@ -6,6 +8,7 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sites;
 using DemoFl.Trees;
 

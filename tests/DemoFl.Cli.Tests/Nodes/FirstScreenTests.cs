@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;

@@ -1,11 +1,11 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Code;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 using HoldKind = DemoFl.V1.HoldKind;

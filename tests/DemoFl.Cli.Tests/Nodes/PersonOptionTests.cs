@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Nodes;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Sites;

@@ -1,6 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Node;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sites;
 using Microsoft.Extensions.Logging;
 using HoldKind = DemoFl.V1.HoldKind;

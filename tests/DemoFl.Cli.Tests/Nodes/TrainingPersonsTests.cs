@@ -1,9 +1,11 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Cli.Tests.Nodes;
 

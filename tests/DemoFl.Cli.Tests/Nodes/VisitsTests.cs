@@ -1,6 +1,8 @@
+using DemoFl.Analytics;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Sites;
 

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;

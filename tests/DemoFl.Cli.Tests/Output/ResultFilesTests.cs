@@ -4,6 +4,7 @@ using System.Xml.Linq;
 using DemoFl.Cli.Commands.Stats;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Cli.Tests.Output;
 

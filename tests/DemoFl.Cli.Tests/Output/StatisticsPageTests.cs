@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Output;
 using DemoFl.Tables;
 

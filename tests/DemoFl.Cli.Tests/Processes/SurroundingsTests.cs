@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Jobs.Errors;
 
 namespace DemoFl.Cli.Tests.Processes;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Projects;
 

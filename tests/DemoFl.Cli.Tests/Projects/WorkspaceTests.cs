@@ -1,11 +1,11 @@
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Projects;

@@ -1,3 +1,5 @@
+using DemoFl.Rounds;
+
 namespace DemoFl.Cli.Tests.Reference;
 
 /// <summary>Generates the page "Who learns what" from the declarations that nodes enforce.</summary>

@@ -5,6 +5,7 @@ using DemoFl.Hosting.Ledgers;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Runs;

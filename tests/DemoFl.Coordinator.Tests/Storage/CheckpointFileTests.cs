@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Coordinator.Tests.Storage;
 

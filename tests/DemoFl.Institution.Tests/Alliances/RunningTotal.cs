@@ -1,6 +1,6 @@
 using System.Text;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Institution.Tests.Alliances;
 

@@ -9,6 +9,7 @@ using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Jobs;
+using DemoFl.Rounds;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 

@@ -1,8 +1,8 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Studies;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
 using MathNet.Numerics.LinearAlgebra;

@@ -4,6 +4,7 @@ using DemoFl.Jobs.Tests.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Jobs.Tests.Audit;

@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Audit;

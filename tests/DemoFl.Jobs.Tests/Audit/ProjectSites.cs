@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
@@ -6,6 +8,7 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Audit;

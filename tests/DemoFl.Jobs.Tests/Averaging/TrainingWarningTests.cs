@@ -5,6 +5,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests;
 

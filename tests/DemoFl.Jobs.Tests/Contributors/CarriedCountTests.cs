@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Contributors;
 

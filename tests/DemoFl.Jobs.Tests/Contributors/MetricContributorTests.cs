@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Contributors;

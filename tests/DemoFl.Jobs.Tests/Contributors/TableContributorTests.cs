@@ -1,8 +1,10 @@
 using System.Runtime.InteropServices;
+using DemoFl.Analytics;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Trees;
 

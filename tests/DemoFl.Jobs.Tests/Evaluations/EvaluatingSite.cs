@@ -1,7 +1,7 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Evaluations;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Evaluations;

@@ -4,6 +4,7 @@ using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Evaluations;

@@ -1,6 +1,8 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Levels;
 

@@ -1,8 +1,10 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Levels;

@@ -1,6 +1,7 @@
 using System.Globalization;
-using DemoFl.Learning;
+using DemoFl.Analytics;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Levels;
 

@@ -1,8 +1,10 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Tables;
 

@@ -1,5 +1,7 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Levels;
 

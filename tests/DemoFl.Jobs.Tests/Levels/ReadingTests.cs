@@ -1,4 +1,6 @@
 using System.Text;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;

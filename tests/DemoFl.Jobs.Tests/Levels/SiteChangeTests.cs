@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Levels;

@@ -1,6 +1,9 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Diagnostics;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Levels;
 

@@ -9,6 +9,7 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

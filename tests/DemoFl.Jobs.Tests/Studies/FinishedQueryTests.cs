@@ -1,11 +1,12 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -2,7 +2,6 @@ using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using MathNet.Numerics.LinearAlgebra;
 

@@ -1,6 +1,6 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -1,7 +1,7 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Reporting;
 using MathNet.Numerics.LinearAlgebra;
 

@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Jobs.Tests.Studies;
 
@@ -24,7 +25,7 @@ public sealed class PlanReportTests : InMemoryFolderTests
     {
         Sites.Decide(Plan);
         var report = await Sites.RunAsync(Plan) with { Date = new DateOnly(2031, 3, 4) };
-        report.Details["sitesAsked"] = Reporting.JsonOutput.ArrayOf(["east", "<north>"]);
+        report.Details["sitesAsked"] = JsonOutput.ArrayOf(["east", "<north>"]);
 
         Assert.Matches(
             "(?s)4 March 2031.*east and &lt;north&gt;.*Data from 4 sites.*<h1>The young: Linear regression of y on sex and age</h1>"

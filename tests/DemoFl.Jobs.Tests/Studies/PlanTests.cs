@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
@@ -98,7 +99,7 @@ public sealed class PlanTests : InMemoryFolderTests
         Sites.Decide(Plan);
         await Sites.RunAsync(Plan);
         var changed = Tables.TableSchema.Parse(Encoding.UTF8.GetBytes(Hospitals.Schema.Replace("120", "130", StringComparison.Ordinal)));
-        string Line() => Learning.ColumnReadings.Describe(Sites.Hospitals.SourceOf(0), changed, [0]).Lines[0];
+        string Line() => ColumnReadings.Describe(Sites.Hospitals.SourceOf(0), changed, [0]).Lines[0];
 
         Assert.Contains("is read differently", Line(), StringComparison.Ordinal);
         Sites.Decide(Plan, RequestState.Denied);

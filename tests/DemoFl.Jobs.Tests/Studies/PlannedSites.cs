@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
 using DemoFl.Diagnostics;
@@ -5,6 +6,7 @@ using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Studies;

@@ -2,8 +2,8 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs.Tests.Studies;

@@ -3,6 +3,7 @@ using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -4,6 +4,7 @@ using DemoFl.Consent;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

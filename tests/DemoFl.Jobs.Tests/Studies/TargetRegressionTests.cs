@@ -6,9 +6,9 @@ using System.Text.RegularExpressions;
 using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Jobs.Tests.Truth;
-using DemoFl.Learning;
 
 namespace DemoFl.Jobs.Tests.Studies;
 

@@ -3,7 +3,7 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Diagnostics;
 using DemoFl.Jobs.Tests.Levels;
 using DemoFl.Privacy;
-using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 using static DemoFl.Jobs.Tests.Studies.PredictionTests;
 
 namespace DemoFl.Jobs.Tests.Studies;

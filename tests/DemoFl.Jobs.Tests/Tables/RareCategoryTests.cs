@@ -6,6 +6,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Tables;
 

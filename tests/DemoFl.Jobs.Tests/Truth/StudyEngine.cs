@@ -1,5 +1,5 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Truth;

@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+
 namespace DemoFl.Learning.Tests.Distributions;
 
 /// <summary>Checks against 30-digit reference values and general properties of distributions.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
-using DemoFl.Functions;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Learning.Tests.Functions;
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning.Tests.Subjects;

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Tables;

@@ -1,5 +1,6 @@
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Node.Tests.Federations;
 

@@ -1,6 +1,8 @@
+using DemoFl.Analytics;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Rounds;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using DemoFl.Trees;
 using DemoFl.Trees.Tests;

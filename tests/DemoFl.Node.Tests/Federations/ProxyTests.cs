@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using DemoFl.Node.Connections;
+using DemoFl.Wire.Connections;
 
 namespace DemoFl.Node.Tests.Federations;
 

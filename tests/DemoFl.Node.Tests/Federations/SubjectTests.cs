@@ -1,3 +1,5 @@
+using DemoFl.Rounds;
+
 namespace DemoFl.Node.Tests.Federations;
 
 /// <summary>Real federations with a non-training task: exact sums, each depending on the previous round's.</summary>

@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using DemoFl.Trees;
 using DemoFl.Trees.Tests;

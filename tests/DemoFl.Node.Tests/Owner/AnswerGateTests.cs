@@ -2,6 +2,7 @@ using DemoFl.Consent;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Tests.Trainers;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Trees;
 
 namespace DemoFl.Node.Tests.Owner;

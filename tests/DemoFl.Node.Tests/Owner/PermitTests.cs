@@ -1,4 +1,5 @@
 using DemoFl.Consent;
+using DemoFl.Rounds;
 
 namespace DemoFl.Node.Tests.Owner;
 

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Node.Rounds;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Wire;
 

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Node.Rounds;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 

@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.V1;
 using NoiseTerms = DemoFl.Protocol.NoiseTerms;
 

@@ -1,4 +1,4 @@
-using DemoFl.Node.Connections;
+using DemoFl.Wire.Connections;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Wire.Tests.Connections;

@@ -1,4 +1,4 @@
-using DemoFl.Node.Connections;
+using DemoFl.Wire.Connections;
 
 namespace DemoFl.Wire.Tests.Connections;
 

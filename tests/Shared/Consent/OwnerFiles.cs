@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
 
 namespace DemoFl.Tests;
@@ -41,7 +42,7 @@ internal static class OwnerFilesOf
         public OwnerFiles Approvals => new(place);
     }
 
-    extension(Learning.OwnerTableSource source)
+    extension(OwnerTableSource source)
     {
         public OwnerFiles Approvals => new(source.Place) { NodeGate = source.Gate };
     }

@@ -1,4 +1,5 @@
-using DemoFl.Learning;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Tables;
 
 namespace DemoFl.Tests;

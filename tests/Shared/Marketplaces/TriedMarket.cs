@@ -5,7 +5,6 @@ using DemoFl.Market;
 using DemoFl.Marketplace.Desk;
 using DemoFl.Marketplace.Members;
 using DemoFl.Tables;
-using DemoFl.Tests;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Marketplace.Tests;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Commands;
 

@@ -3,8 +3,8 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Commands;
 

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Privacy;

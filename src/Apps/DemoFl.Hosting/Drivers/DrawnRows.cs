@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Drivers;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Functions;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 
 namespace DemoFl.Hosting.Drivers;

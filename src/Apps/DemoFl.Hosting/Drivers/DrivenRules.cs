@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

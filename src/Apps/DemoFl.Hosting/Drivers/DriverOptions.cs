@@ -1,6 +1,6 @@
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

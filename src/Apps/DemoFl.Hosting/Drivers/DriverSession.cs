@@ -1,7 +1,7 @@
-using DemoFl.Functions;
 using DemoFl.Hosting.Remote;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 
 namespace DemoFl.Hosting.Drivers;

@@ -1,6 +1,6 @@
 using DemoFl.Analytics.Projects;
-using DemoFl.Functions;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 
 namespace DemoFl.Hosting.Drivers;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

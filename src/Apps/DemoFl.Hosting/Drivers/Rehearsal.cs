@@ -1,11 +1,11 @@
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
-using DemoFl.Node.Connections;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
+using DemoFl.Wire.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Drivers;

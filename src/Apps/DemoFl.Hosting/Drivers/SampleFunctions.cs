@@ -3,6 +3,7 @@ using System.Diagnostics;
 using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Drivers;

@@ -1,6 +1,7 @@
 using DemoFl.Functions;
 using DemoFl.Hosting.Runs;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;

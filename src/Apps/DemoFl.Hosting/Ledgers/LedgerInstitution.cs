@@ -7,9 +7,9 @@ using DemoFl.Institution.Ledgers;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Ledger;
-using DemoFl.Node.Connections;
 using DemoFl.Protocol;
 using DemoFl.Sites;
+using DemoFl.Wire.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Ledgers;

@@ -9,6 +9,7 @@ using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Sites;
 using DemoFl.Storage;
+using DemoFl.Wire.Connections;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -50,7 +51,7 @@ internal sealed partial record NodeHost(
     public EventLines? Events { get; init; }
 
     /// <summary>The trainers that are objects of this process, by party. They take the place of the addresses.</summary>
-    public IReadOnlyDictionary<string, Node.Trainers.IInProcessTrainer>? OwnTrainers { get; init; }
+    public IReadOnlyDictionary<string, IInProcessTrainer>? OwnTrainers { get; init; }
 
     /// <summary>False in another program, which exports the meters and traces itself.</summary>
     public bool ExportsTelemetry { get; init; } = true;

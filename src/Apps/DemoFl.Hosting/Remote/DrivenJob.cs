@@ -1,6 +1,6 @@
 using System.Threading.Channels;
-using DemoFl.Functions;
-using DemoFl.Learning;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 using Google.Protobuf;
 using Grpc.Core;

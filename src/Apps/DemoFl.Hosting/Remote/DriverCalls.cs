@@ -1,5 +1,5 @@
-using DemoFl.Functions;
-using DemoFl.Learning;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

@@ -5,6 +5,7 @@ using DemoFl.Relay.Services;
 using DemoFl.Relay.Tls;
 using DemoFl.V1;
 using DemoFl.Wire;
+using DemoFl.Wire.Connections;
 using Grpc.Core;
 using Grpc.Health.V1;
 

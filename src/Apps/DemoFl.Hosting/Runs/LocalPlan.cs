@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;

@@ -4,6 +4,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Trainers;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,6 +4,7 @@ using DemoFl.Learning;
 using DemoFl.Learning.Direct;
 using DemoFl.Node.Rounds;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Hosting.Simulations;

@@ -3,6 +3,7 @@ using DemoFl.Node;
 using DemoFl.Node.Rounds;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Hosting.Simulations;

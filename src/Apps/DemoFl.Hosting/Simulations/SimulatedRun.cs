@@ -4,10 +4,10 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
-using DemoFl.Learning;
 using DemoFl.Learning.Direct;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Hosting.Simulations;

@@ -1,4 +1,5 @@
 using DemoFl.Node.Trainers;
+using DemoFl.Wire.Connections;
 
 namespace DemoFl.Hosting.Simulations;
 

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using DemoFl.Node.Trainers;
 using DemoFl.V1;
+using DemoFl.Wire.Connections;
 using Google.Protobuf;
 using Grpc.Core;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sdk;
 

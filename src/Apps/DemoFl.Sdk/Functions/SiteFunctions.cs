@@ -1,6 +1,6 @@
 using System.Globalization;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 
 namespace DemoFl.Sdk;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sdk;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using DemoFl.Node.Connections;
 using DemoFl.Sites;
 using DemoFl.Tables;
+using DemoFl.Wire.Connections;
 
 namespace DemoFl.Sdk;
 

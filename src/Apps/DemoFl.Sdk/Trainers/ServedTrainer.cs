@@ -2,6 +2,7 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Trainers;
 using DemoFl.V1;
+using DemoFl.Wire.Connections;
 using Grpc.Core;
 
 namespace DemoFl.Sdk;

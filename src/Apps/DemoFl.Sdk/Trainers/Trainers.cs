@@ -1,5 +1,5 @@
 using System.Globalization;
-using DemoFl.Node.Trainers;
+using DemoFl.Wire.Connections;
 
 namespace DemoFl.Sdk;
 

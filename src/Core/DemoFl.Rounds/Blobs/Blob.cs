@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// Immutable bytes, up to 8 GiB: a model, a masked sum or a file. Large ones are <see cref="MappedMemory"/>, so a blob must stay reachable

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>A seekable, read-only stream over a blob.</summary>
 internal sealed class BlobStream(Blob blob) : Stream

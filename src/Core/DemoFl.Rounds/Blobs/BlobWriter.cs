@@ -1,6 +1,6 @@
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>Collects the pieces of a blob. A large capacity is reserved only once the content has proved large.</summary>
 internal sealed class BlobWriter(long capacity)

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of queries about tables.</summary>
 internal static class AnalyticsDeclarations

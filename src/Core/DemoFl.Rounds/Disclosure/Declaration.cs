@@ -1,7 +1,7 @@
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// States what one kind of round reveals, and to whom. The node's gate compares it with the owner's policy. The manual's table, the consent

@@ -1,6 +1,6 @@
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The catalogue of every <see cref="Declaration"/>. A node knows all of them, also for tasks that it only leads.</summary>
 internal static class Declarations

@@ -1,7 +1,7 @@
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>Renders the declarations as the owner's consent text.</summary>
 internal static class DisclosureText

@@ -1,6 +1,6 @@
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of jobs that evaluate the owners' own models.</summary>
 internal static class EvaluationDeclarations

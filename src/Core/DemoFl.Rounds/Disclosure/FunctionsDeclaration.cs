@@ -1,7 +1,7 @@
-using DemoFl.Functions;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declaration of jobs that call the analyst's own site functions.</summary>
 internal static class FunctionsDeclaration

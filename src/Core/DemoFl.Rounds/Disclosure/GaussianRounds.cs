@@ -1,7 +1,7 @@
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// The Gaussian mechanism for any task. Every answer is scaled to one fixed sensitivity, so the round request alone determines its privacy

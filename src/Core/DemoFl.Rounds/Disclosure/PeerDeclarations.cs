@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of the ledger and the market, which have their own hosts and no secure aggregation.</summary>
 internal static class PeerDeclarations

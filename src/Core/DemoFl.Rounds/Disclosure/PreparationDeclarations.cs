@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of the rounds before and after training on tables.</summary>
 internal static class PreparationDeclarations

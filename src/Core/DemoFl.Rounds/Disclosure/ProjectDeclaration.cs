@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declaration of the job that proposes a project. The project's other jobs have those of their tasks.</summary>
 internal static class ProjectDeclaration

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The protection of a round's aggregate. It decides which owners accept the round.</summary>
 internal enum Protection

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of questions about a cohort, each at levels audited and strict, and of plans that join several.</summary>
 internal static class StudyDeclarations

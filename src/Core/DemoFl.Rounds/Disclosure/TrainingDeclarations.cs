@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of training rounds.</summary>
 internal static class TrainingDeclarations

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The declarations of boosted trees.</summary>
 internal static class TreeDeclarations

@@ -1,6 +1,7 @@
 using System.Numerics;
+using DemoFl.Learning;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>Pooled count, mean and standard deviation of a column, derived from the aggregated count, sum and sum of squares.</summary>
 /// <param name="Count">The number of non-missing values.</param>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>An integer answer that is summed exactly, without weighting, clipping or rounding.</summary>
 /// <param name="values">As many values as the round requests, each small enough that the sum over all parties fits 64 bits.</param>

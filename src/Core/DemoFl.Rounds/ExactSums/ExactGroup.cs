@@ -1,7 +1,8 @@
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>A party's preconditions for revealing exact sums over its dataset: a fixed set of parties and a minimum row count.</summary>
 internal static class ExactGroup

@@ -1,7 +1,8 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using DemoFl.Learning;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// A high-precision accumulator for secure aggregation, exact for integers. Each party sums locally in double-double arithmetic, then

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using DemoFl.Sharing;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>
 /// Like an <see cref="ExactAnswer"/>, but filled in place in a pooled array, which a simulation adds to the sum without a copy. New arrays

@@ -1,7 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The content of a call's round: a digest of the job's terms, and then the call. Every mask depends on the content's hash, so a sum

@@ -1,4 +1,4 @@
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>A kind of reason for which a site gives no result. Its code is all that the server and the analyst learn of it.</summary>
 /// <param name="Code">The name in a party's decline and in a driver's error.</param>

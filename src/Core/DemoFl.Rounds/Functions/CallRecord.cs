@@ -1,7 +1,7 @@
-using DemoFl.Learning;
+using DemoFl.Functions;
 using DemoFl.Protocol;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The header of an answered call's file, which is the state that its round commits. The total and then the call follow it. Each file

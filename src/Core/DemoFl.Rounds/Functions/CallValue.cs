@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// An argument or a result of a site function, or a message about one, in the form that all languages share. Null stands for no value.

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The fixed-point form of a site function's floats. A number is split into signed words, each with headroom for the carries of all

@@ -1,7 +1,6 @@
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// One call as the sites receive it: a header with its position, function and layout, then the arguments, then those of single sites. Its

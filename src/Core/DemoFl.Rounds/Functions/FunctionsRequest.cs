@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>A job of site functions as it is announced. An owner's approval is bound to it, and the node enforces it.</summary>
 internal sealed record FunctionsRequest

@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
+using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The coordinator's side of a job of site functions. It asks nothing by itself: the host poses each call of the driver as one round,

@@ -1,4 +1,4 @@
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>One site's functions with their data: a process that runs a job's code, or a C# party. It gets one call at a time.</summary>
 internal interface ISiteFunctions

@@ -1,6 +1,7 @@
 using System.Globalization;
+using DemoFl.Rounds.Reporting;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The names and types of columns that stay at each site. A site uploads only the version under which it has stored them. The analyst
@@ -65,7 +66,7 @@ internal sealed class KeptLayout : ResultLayout
 
         if (table.Rows != rows)
         {
-            string detail = $"the result has {Reporting.Prose.Count(table.Rows, "row")}, and the table has {rows:N0}";
+            string detail = $"the result has {Prose.Count(table.Rows, "row")}, and the table has {rows:N0}";
             throw new CallFaultException(CallFault.BadResult, $"{detail}. Return one value for each row.");
         }
 
@@ -139,7 +140,7 @@ internal sealed class KeptLayout : ResultLayout
 
         int infinite = found.Numbers.Count(double.IsInfinity);
         return infinite > 0
-            ? throw new CallFaultException(CallFault.Infinite, $"'{expected.Name}' is infinite in {Reporting.Prose.Count(infinite, "row")}")
+            ? throw new CallFaultException(CallFault.Infinite, $"'{expected.Name}' is infinite in {Prose.Count(infinite, "row")}")
             : found.Numbers;
     }
 

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// A small table from each site. A site writes its own place of the vector and zeros elsewhere, so the round reveals all tables or none. A

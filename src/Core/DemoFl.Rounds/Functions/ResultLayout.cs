@@ -1,4 +1,4 @@
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// The names, types, shapes and labels of a call's result, and their places in the round's vector. The layout comes from the analyst and

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>The source of one site's random numbers in one call. They follow from a seed and the site's name, and are no secret.</summary>
 internal sealed class SiteRandom(string site)

@@ -1,4 +1,4 @@
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// Named arrays that are added over the sites. An integer takes one word, and a float its <see cref="FixedPointWords"/>. One more word

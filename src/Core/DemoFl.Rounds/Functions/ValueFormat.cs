@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// Writes a <see cref="CallValue"/> in the binary format that base R can read too: a tag and a payload, with little-endian int32 for all

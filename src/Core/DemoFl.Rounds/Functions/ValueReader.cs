@@ -2,9 +2,9 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
-using static DemoFl.Functions.ValueFormat;
+using static DemoFl.Rounds.Functions.ValueFormat;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>
 /// Reads the <see cref="ValueFormat"/> from an untrusted source. It allocates nothing for a length that the remaining bytes cannot hold,

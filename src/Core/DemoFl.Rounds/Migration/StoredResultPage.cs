@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using System.Xml;
+using DemoFl.Reporting;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Reads release 3's result.html, the only file in which it stored a figure and the tables that people see.</summary>
 internal static partial class StoredResultPage

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Turns an inline figure, which takes its size, font and colour from the page, into an SVG file: black on white.</summary>
 internal static partial class FigureFile

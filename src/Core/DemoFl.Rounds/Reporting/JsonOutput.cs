@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Building blocks of JSON output.</summary>
 internal static class JsonOutput

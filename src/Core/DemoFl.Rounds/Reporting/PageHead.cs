@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>The shell of generated HTML pages: self-contained, without scripts, with light and dark themes.</summary>
 internal static class PageHead

@@ -1,4 +1,4 @@
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Parts of sentences for a report's readers.</summary>
 internal static class Prose

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using DemoFl.Reporting;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Writes a result as HTML. Its download links hold their files, so that the page can be sent on alone.</summary>
 internal static class ResultHtml

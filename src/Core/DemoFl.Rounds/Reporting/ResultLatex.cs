@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using DemoFl.Reporting;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>Writes a result's table as LaTeX for <c>\input</c>, with booktabs rules, a caption, and the warnings and notes below.</summary>
 internal static partial class ResultLatex

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Protocol;
+using DemoFl.Reporting;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>A table of results. A cell is a string, a number, a Boolean, or null for a value that is undefined or suppressed.</summary>
 /// <param name="Name">Lower-case letters, digits and hyphens: it becomes part of a file name.</param>

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace DemoFl.Reporting;
+namespace DemoFl.Rounds.Reporting;
 
 /// <summary>A table as a journal sets it, for HTML and LaTeX. The console's job-parts.js follows the same rules.</summary>
 internal sealed partial class TableLayout

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Reporting;
 

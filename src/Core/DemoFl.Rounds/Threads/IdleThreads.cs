@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Rounds;
 
 /// <summary>The sleeping threads of a pool. One that stays idle ends, so that a program keeps none after a run. Thread-safe.</summary>
 internal sealed class IdleThreads<T>

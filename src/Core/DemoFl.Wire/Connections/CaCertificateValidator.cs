@@ -1,7 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
+using DemoFl.Node.Connections;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>Validates a server certificate against the configured CAs, or else the system trust store.</summary>
 internal sealed class CaCertificateValidator(Uri server, ServerTrust trust) : IServerCertificateValidator

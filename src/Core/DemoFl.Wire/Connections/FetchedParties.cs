@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using DemoFl.Protocol;
 using Google.Protobuf;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>Caches a party list too long to push: one node fetches it for all that share its connections. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never created, so there is nothing to dispose.")]

@@ -1,6 +1,6 @@
 using DemoFl.V1;
 
-namespace DemoFl.Node.Trainers;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>The trainer contract without a connection. The node checks its answers like any others.</summary>
 internal interface IInProcessTrainer

@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>
 /// A server closes a connection that has no session after a minute, and a call can be sent at that moment. Such a connection is used to

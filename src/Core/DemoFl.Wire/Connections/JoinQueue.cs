@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>
 /// Limits concurrent joins by a process's nodes. A thousand at once would all time out on a busy machine and retry together. No join times

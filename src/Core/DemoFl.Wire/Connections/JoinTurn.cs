@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>One join of a <see cref="JoinQueue"/>, with its deadline.</summary>
 internal sealed class JoinTurn : IDisposable

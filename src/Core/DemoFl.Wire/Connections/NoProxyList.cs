@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>
 /// Matches <c>NO_PROXY</c> as curl does: domains with their subdomains, addresses and networks (<c>10.0.0.0/8</c>), each with an optional

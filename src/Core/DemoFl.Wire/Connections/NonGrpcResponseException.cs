@@ -1,4 +1,4 @@
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>Carries the diagnosis behind a status set by <see cref="NonGrpcResponseHandler"/>.</summary>
 internal sealed class NonGrpcResponseException(ProxyFailure failure) : Exception(failure.Reason)

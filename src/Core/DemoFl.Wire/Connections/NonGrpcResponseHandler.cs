@@ -1,7 +1,7 @@
 using System.Net;
 using Grpc.Core;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>
 /// Detects non-gRPC responses from a proxy or web server. Puts the diagnosis and fix in the call's status, so that every report of the

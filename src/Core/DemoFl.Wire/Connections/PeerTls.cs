@@ -1,6 +1,6 @@
 using System.Security.Authentication;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>The TLS versions between peers with pinned keys.</summary>
 internal static class PeerTls

@@ -1,8 +1,9 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using DemoFl.Node.Connections;
 using Grpc.Core;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>Diagnosis of a call that failed at a forward or reverse proxy.</summary>
 /// <param name="Reason">Names the proxy and the failure, without a full stop.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace DemoFl.Node.Connections;
+namespace DemoFl.Wire.Connections;
 
 /// <summary>
 /// Selects the forward proxy for a server: an explicit one, or the environment's (<see cref="FromEnvironment"/>). Loopback servers are

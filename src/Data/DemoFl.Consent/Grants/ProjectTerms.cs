@@ -27,7 +27,7 @@ internal sealed record ProjectTerms(
 )
 {
     /// <summary>The job key that names a project, and the task of the job that proposes one.</summary>
-    public const string Key = Learning.ProjectDeclaration.Task;
+    public const string Key = ProjectDeclaration.Task;
 
     /// <summary>The longest <see cref="Text"/>, so that it fits into an announcement beside a plan.</summary>
     public const int MaxLength = 1 << 20;

@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Coordinator.Calls;
 

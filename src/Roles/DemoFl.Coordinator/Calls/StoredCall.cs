@@ -1,6 +1,5 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Functions;
-using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Coordinator.Calls;
 

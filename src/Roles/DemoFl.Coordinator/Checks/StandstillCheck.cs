@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Sharing;
 
 namespace DemoFl.Coordinator.Checks;

@@ -37,7 +37,7 @@ internal sealed record JobDescription
     public bool WaitsForOwners { get; init; }
 
     /// <summary>The files that parties fetch by their hashes, because they are too large to repeat in every round's state.</summary>
-    public IReadOnlyList<Learning.Blob> Files { get; init; } = [];
+    public IReadOnlyList<Blob> Files { get; init; } = [];
 
     /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
     public TimeSpan GatherDeadline { get; init; }

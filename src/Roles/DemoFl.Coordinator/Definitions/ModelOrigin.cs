@@ -1,4 +1,4 @@
-namespace DemoFl.Relay;
+namespace DemoFl.Coordinator.Definitions;
 
 /// <summary>The properties that decide whether two training jobs' results can be subtracted.</summary>
 /// <param name="Dataset">The name of the nodes' dataset.</param>

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
 using DemoFl.Storage;
 using DemoFl.Wire;
 

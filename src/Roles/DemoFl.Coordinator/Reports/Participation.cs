@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 using DemoFl.V1;
 using Google.Protobuf;
 

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Vectors;
-using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Rounds;
 

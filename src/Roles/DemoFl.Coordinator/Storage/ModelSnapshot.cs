@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Definitions;
-using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Storage;
 

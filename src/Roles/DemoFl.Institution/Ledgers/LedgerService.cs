@@ -1,6 +1,5 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
-using DemoFl.Learning;
 using DemoFl.Mesh.Links;
 using DemoFl.Protocol;
 using DemoFl.Relay.Members;

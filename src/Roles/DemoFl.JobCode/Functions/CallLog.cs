@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using DemoFl.Functions;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

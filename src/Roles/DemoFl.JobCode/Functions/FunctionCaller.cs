@@ -1,6 +1,7 @@
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

@@ -1,9 +1,12 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

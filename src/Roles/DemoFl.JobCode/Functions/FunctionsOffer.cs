@@ -1,9 +1,9 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

@@ -1,4 +1,5 @@
 using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

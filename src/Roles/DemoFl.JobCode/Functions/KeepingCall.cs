@@ -1,8 +1,8 @@
 using System.Text;
-using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

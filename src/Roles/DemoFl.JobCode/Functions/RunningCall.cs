@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Functions;
+using DemoFl.Analytics;
 using DemoFl.Jobs;
-using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

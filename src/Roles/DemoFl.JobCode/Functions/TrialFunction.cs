@@ -1,5 +1,5 @@
 using System.Text;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

@@ -1,5 +1,5 @@
-using DemoFl.Learning;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds;
 
 namespace DemoFl.JobCode;
 

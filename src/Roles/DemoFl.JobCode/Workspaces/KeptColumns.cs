@@ -1,7 +1,7 @@
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 
 namespace DemoFl.JobCode;

@@ -1,8 +1,8 @@
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.JobCode;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Functions;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.JobCode;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using DemoFl.Reporting;
 using DemoFl.Storage;
 
-namespace DemoFl.Hosting;
+namespace DemoFl.Jobs.Errors;
 
 /// <summary>An <see cref="ArgumentException"/> that neither the user's input nor the machine has caused.</summary>
 internal static class InternalError

@@ -1,4 +1,4 @@
-namespace DemoFl.Hosting;
+namespace DemoFl.Jobs.Errors;
 
 /// <summary>Errors of .NET and of the Python interpreter that only their text distinguishes.</summary>
 internal static class RuntimeErrors

@@ -1,4 +1,4 @@
-namespace DemoFl.Hosting;
+namespace DemoFl.Jobs.Errors;
 
 /// <summary>The working directory, which on Linux and macOS can be deleted while the process runs.</summary>
 internal static class StartFolder

@@ -1,9 +1,10 @@
 using DemoFl.Analytics.Plans;
-using DemoFl.Learning;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;

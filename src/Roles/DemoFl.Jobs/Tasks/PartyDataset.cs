@@ -1,8 +1,9 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
-using DemoFl.Learning;
 
 namespace DemoFl.Jobs;
 

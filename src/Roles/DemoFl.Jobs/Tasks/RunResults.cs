@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 using DemoFl.Storage;
 using DemoFl.Tables;
 

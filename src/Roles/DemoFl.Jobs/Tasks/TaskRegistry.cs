@@ -1,6 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Coordinator;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 
@@ -39,7 +39,7 @@ internal static class TaskRegistry
     public static IEnumerable<PartyHandler> Handlers => All.SelectMany(task => task.Handlers);
 
     /// <summary>Whether an owner can allow a task by this name.</summary>
-    public static bool CanAllow(string name) => name == Learning.Declarations.Training || Consents.Contains(name);
+    public static bool CanAllow(string name) => name == Declarations.Training || Consents.Contains(name);
 
     public static JobTask? Find(string? name) => All.FirstOrDefault(task => task.Name == name);
 

@@ -1,5 +1,6 @@
 using DemoFl.Market;
 using DemoFl.Marketplace.Desk;
+using DemoFl.Wire.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Marketplace.Members;

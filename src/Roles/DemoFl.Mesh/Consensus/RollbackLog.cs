@@ -1,3 +1,4 @@
+using DemoFl.Wire.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Mesh.Consensus;

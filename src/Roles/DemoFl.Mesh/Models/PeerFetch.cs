@@ -1,5 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Mesh.Links;
+using DemoFl.Rounds;
 using DemoFl.V1;
 using DemoFl.Wire;
 

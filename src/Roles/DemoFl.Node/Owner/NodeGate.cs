@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Learning;
 
 namespace DemoFl.Node.Owner;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Sharing;
 

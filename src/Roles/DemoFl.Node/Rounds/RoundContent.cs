@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Evaluations;
-using DemoFl.Learning;
 using DemoFl.Node.Telemetry;
 using DemoFl.Node.Trainers;
 

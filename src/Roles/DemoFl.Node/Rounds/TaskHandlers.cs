@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Node.Connections;
 
 namespace DemoFl.Node.Rounds;

@@ -1,5 +1,5 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 

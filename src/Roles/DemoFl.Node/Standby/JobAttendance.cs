@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;

@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

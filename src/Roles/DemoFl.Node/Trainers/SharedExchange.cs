@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using DemoFl.Learning;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 using DemoFl.V1;

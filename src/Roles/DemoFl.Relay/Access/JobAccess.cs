@@ -1,4 +1,3 @@
-using DemoFl.Coordinator.Definitions;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Access;

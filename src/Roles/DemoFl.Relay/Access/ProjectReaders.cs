@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Presence;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;

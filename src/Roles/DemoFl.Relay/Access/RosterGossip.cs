@@ -1,6 +1,5 @@
 using DemoFl.Identity;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Access;

@@ -1,5 +1,4 @@
 using DemoFl.Mesh.Consensus;
-using DemoFl.Protocol;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;

@@ -1,5 +1,3 @@
-using DemoFl.Protocol;
-
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>An event for the operator of a cluster server, raised on followers as well as on the coordinator.</summary>

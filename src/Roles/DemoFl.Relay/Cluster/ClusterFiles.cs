@@ -6,7 +6,6 @@ using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Mesh.Models;
 using DemoFl.Node.Connections;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
-using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
 using Microsoft.Extensions.Logging;

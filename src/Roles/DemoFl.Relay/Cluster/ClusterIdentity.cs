@@ -1,5 +1,3 @@
-using DemoFl.Protocol;
-
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>The cluster's identity, which must match on all servers before they run consensus.</summary>

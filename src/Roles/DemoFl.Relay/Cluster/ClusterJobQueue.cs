@@ -1,6 +1,5 @@
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;

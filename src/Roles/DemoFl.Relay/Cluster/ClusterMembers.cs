@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
 using DemoFl.Institution;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Cluster;
 

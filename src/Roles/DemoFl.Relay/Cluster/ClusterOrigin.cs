@@ -3,7 +3,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Institution;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

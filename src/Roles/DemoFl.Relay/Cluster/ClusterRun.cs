@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Cluster;

@@ -1,6 +1,5 @@
 using DemoFl.Identity;
 using DemoFl.Mesh.Consensus;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Members;

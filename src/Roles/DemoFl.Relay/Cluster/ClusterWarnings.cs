@@ -1,5 +1,4 @@
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Cluster;

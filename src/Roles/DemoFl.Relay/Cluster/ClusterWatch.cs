@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Reports;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 

@@ -1,6 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
-using DemoFl.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Cluster;

@@ -1,6 +1,5 @@
 using DemoFl.Institution;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.Wire;
 using Google.Protobuf;
 

@@ -3,7 +3,6 @@ using System.Text;
 using DemoFl.Institution;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.Relay.Members;
 using DemoFl.Storage;
 using DemoFl.V1;

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 using DemoFl.Wire;

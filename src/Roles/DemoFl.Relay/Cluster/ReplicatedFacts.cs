@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using DemoFl.Identity;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Services;
 using DemoFl.V1;

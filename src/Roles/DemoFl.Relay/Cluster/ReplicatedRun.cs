@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Storage;
 using DemoFl.V1;
 using Microsoft.Extensions.Logging;

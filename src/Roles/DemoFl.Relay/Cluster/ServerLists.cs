@@ -1,6 +1,5 @@
 using DemoFl.Identity;
 using DemoFl.Institution;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

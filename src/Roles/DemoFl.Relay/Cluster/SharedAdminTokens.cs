@@ -1,5 +1,4 @@
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Storage;
 
 namespace DemoFl.Relay.Cluster;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Coordinator.Calls;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Cluster;

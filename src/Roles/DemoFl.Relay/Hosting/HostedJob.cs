@@ -1,8 +1,6 @@
 using DemoFl.Coordinator;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Hosting;
 

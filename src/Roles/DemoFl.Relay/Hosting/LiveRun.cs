@@ -6,7 +6,6 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Cluster;

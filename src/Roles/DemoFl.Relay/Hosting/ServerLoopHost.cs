@@ -1,5 +1,4 @@
 using DemoFl.Coordinator;
-using DemoFl.Protocol;
 using DemoFl.Relay.Presence;
 using DemoFl.Relay.Services;
 

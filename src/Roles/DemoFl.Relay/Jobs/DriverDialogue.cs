@@ -1,8 +1,7 @@
 using DemoFl.Coordinator.Calls;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Functions;
-using DemoFl.Learning;
 using DemoFl.Relay.Access;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;

@@ -1,5 +1,4 @@
-using DemoFl.Functions;
-using DemoFl.Learning;
+using DemoFl.Rounds.Functions;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

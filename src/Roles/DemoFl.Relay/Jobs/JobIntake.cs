@@ -1,6 +1,5 @@
 using DemoFl.Consent;
 using DemoFl.Coordinator;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -38,7 +37,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)
         {
-            if (!expected.Remove(input.Name) || input.Size > Learning.Blob.MaxLength)
+            if (!expected.Remove(input.Name) || input.Size > Blob.MaxLength)
             {
                 throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 8 GiB.");
             }

@@ -1,7 +1,6 @@
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;

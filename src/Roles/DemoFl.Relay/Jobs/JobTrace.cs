@@ -1,7 +1,6 @@
 using System.Text;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
 

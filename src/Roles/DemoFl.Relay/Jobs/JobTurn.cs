@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using DemoFl.Learning;
-using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;

@@ -1,7 +1,6 @@
 using DemoFl.Consent;
-using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
-using DemoFl.Reporting;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Relay.Jobs;
 

@@ -1,4 +1,3 @@
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;

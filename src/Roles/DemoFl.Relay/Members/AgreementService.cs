@@ -2,7 +2,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;

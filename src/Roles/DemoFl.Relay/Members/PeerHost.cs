@@ -3,7 +3,6 @@ using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Mesh.Links;
 using DemoFl.Node.Connections;
-using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 using Microsoft.AspNetCore.Builder;

@@ -1,7 +1,6 @@
 using System.Net;
 using DemoFl.Identity;
 using DemoFl.Institution;
-using DemoFl.Node.Connections;
 
 namespace DemoFl.Relay.Members;
 

@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using DemoFl.Coordinator.Reports;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Pages;
 

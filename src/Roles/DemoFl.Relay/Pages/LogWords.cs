@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Pages;
 

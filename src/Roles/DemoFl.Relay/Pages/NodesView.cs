@@ -1,5 +1,3 @@
-using DemoFl.Protocol;
-
 namespace DemoFl.Relay.Pages;
 
 /// <summary>The console's node table: connected and recently departed nodes, with their state at the coordinator.</summary>

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;

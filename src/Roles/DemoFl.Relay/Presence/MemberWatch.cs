@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
-using DemoFl.Protocol;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Presence;

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Sessions;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 

@@ -1,5 +1,4 @@
 using DemoFl.Identity;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Presence;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using DemoFl.Coordinator.Sessions;
-using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Services;
 

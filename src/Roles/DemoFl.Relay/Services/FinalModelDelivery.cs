@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;

@@ -1,8 +1,8 @@
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sites;
 

@@ -1,10 +1,10 @@
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;

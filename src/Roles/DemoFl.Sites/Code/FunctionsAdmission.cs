@@ -1,9 +1,10 @@
-using DemoFl.Functions;
+using DemoFl.Analytics;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;

@@ -1,11 +1,11 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sites;
 

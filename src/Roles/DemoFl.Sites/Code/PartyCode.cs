@@ -1,7 +1,8 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.JobCode;
-using DemoFl.Learning;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Sites;

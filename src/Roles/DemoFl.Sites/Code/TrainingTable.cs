@@ -1,9 +1,10 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Sites;
 

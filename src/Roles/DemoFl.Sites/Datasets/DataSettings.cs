@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.JobCode;

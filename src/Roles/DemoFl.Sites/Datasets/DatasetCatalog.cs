@@ -1,9 +1,12 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Trainers;
 using DemoFl.Tables;
+using DemoFl.Wire.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Sites;

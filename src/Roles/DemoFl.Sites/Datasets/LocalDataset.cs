@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;

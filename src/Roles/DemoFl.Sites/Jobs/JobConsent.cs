@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
@@ -11,6 +12,7 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 using DemoFl.V1;
 

@@ -5,6 +5,7 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Sites;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using DemoFl.Consent;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Node.Standby;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;

@@ -4,6 +4,7 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Sites;
 

@@ -2,11 +2,11 @@ using DemoFl.Analytics.BySite;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Sites;

@@ -4,6 +4,7 @@ using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 
 namespace DemoFl.Sites;

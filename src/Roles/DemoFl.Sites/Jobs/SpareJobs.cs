@@ -3,6 +3,7 @@ using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Sites;
 

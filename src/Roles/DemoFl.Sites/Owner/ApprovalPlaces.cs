@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Identity;
 using DemoFl.JobCode;

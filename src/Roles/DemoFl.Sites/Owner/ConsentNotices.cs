@@ -2,6 +2,7 @@ using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Sites;
 

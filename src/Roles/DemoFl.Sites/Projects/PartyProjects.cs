@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
@@ -9,6 +11,7 @@ using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
+using DemoFl.Rounds;
 
 namespace DemoFl.Sites;
 

@@ -6,6 +6,7 @@ using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Sites;

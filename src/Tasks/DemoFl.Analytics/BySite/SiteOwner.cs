@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.BySite;

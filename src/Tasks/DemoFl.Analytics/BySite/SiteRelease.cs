@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
-using DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.BySite;
 

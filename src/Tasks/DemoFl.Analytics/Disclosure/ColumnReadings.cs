@@ -1,9 +1,8 @@
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Lets the owner decide how columns are read, since a schema can regroup rows, drop them or probe their values. A column has one first

@@ -1,8 +1,9 @@
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Puts the asks that arise in a round to the job's <see cref="Gate"/>, and words its verdict for the analyst. Each <c>Require</c> method

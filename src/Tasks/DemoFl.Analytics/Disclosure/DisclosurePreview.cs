@@ -1,10 +1,10 @@
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Evaluates questions on a table for its owner alone, before any is answered. Nothing is recorded.</summary>
 internal sealed class DisclosurePreview

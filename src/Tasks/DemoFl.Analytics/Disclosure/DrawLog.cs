@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>How a run drew its held-out rows at this party.</summary>
 /// <param name="Run">The run's id.</param>

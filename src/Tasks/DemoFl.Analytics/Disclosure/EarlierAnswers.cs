@@ -1,9 +1,10 @@
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// One job's view of the rules of level strict about earlier answers. A question that fails one leaves a request, and is answered once its

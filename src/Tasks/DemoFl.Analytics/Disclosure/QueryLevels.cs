@@ -1,7 +1,9 @@
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Protection levels in round requests.</summary>
 internal static class QueryLevels

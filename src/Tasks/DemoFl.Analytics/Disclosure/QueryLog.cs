@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// One job's access to a dataset and its disclosure log. A refusal is a <see cref="NoAnswerException"/> with cause and remedy. Not

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>A reading that a node has met, or that the owner has accepted.</summary>
 /// <param name="Reading">The reading.</param>

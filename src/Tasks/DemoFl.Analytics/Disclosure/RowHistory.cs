@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;

@@ -1,10 +1,10 @@
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Decides whether a job may read a table with its schema and filter, and logs the question. Nothing here is for a job with an epsilon,

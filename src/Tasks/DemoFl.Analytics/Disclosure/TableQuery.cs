@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>The rows and columns of one owner that an exact answer covers.</summary>
 /// <param name="Level">The log restricts every level but audited like strict.</param>

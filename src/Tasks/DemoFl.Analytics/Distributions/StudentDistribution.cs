@@ -1,6 +1,6 @@
 using MathNet.Numerics;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Student's t distribution, or the standard normal for infinite degrees of freedom. Accurate to about 11 significant digits, also far in

@@ -1,5 +1,5 @@
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

@@ -1,7 +1,9 @@
 using System.Text;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Evaluations;
 

@@ -1,6 +1,7 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Evaluations;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Evaluations;
 

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Evaluations;
 

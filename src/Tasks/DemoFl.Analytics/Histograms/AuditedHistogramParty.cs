@@ -1,7 +1,10 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Party side of a <see cref="Histogram"/> at level audited: a dry run, then exact counts that are logged first.</summary>
 internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> column, Func<OwnerTableSource> source, int least)

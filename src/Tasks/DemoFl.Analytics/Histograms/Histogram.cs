@@ -1,11 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Exact histogram of one numeric column over all parties' datasets. Without a given range, a first round counts in power-of-two bins to

@@ -1,7 +1,8 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Party side of a <see cref="Histogram"/>: computes the local counts.</summary>
 /// <param name="column">Reads a column of the party's dataset by name, with NaN for missing values.</param>

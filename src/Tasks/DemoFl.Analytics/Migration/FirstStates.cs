@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Migration;
 

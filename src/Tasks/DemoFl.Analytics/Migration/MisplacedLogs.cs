@@ -1,4 +1,6 @@
-namespace DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
+
+namespace DemoFl.Analytics.Migration;
 
 /// <summary>Releases 2 to 4 kept a linked table's disclosure log beside the path that <see cref="File.ResolveLinkTarget"/> gave.</summary>
 internal static class MisplacedLogs

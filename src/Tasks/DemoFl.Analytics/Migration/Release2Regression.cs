@@ -1,6 +1,6 @@
 using DemoFl.Analytics.Output;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Migration;
 

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Output;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Migration;

@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Migration;
 

@@ -1,4 +1,5 @@
-using DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Output;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Output;

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Output;
 

@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Output;

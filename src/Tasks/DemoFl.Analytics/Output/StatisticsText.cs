@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Output;

@@ -3,7 +3,7 @@ using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// The owner's file that names the column of persons. It lies beside the readings and is no part of them, so pins and approvals stay

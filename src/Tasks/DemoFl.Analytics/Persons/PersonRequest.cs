@@ -3,7 +3,7 @@ using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Asks an owner whether a detected column identifies persons. The node counts by it meanwhile, so no job waits and no analyst hears of

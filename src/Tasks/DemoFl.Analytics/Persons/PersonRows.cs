@@ -1,6 +1,6 @@
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Some rows of a table, grouped by person, for the counts that are compared with the minimum. A function <c>cellOf</c> takes an index

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The part of a <see cref="PersonSignal"/> that is stored and sent to the parties.</summary>
 internal enum PersonFindings

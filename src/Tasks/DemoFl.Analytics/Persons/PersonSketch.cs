@@ -1,7 +1,7 @@
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Sketches with one entry for each person, from which the disclosure log counts the persons that two answers differ in.</summary>
 internal static class PersonSketch

@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>Counts a question's persons, and keeps its method from taking the rows of one person as independent.</summary>

@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Plans;
 

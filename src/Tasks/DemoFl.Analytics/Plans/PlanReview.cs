@@ -3,7 +3,6 @@ using System.Text.Json;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 

@@ -1,7 +1,9 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Plans;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Plans;

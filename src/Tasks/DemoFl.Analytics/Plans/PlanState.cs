@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Plans;
 

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Estimates from the noisy sum of a <see cref="PrivateQuery"/>, with 95 % intervals for the value without noise.</summary>
 internal sealed class PrivateEstimates(PrivateQuery query)

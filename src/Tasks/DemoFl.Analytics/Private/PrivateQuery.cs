@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Statistics or a histogram at level dp, and the noisy sum once it is known. Stored and sent as JSON.</summary>
 /// <param name="Schema">The columns. A histogram has one, whose bounds are its range.</param>

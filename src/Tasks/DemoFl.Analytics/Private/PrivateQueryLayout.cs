@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// The encoding of a <see cref="PrivateQuery"/>, which depends on the schema alone. Every row adds <see cref="Unit"/> to one cell of each

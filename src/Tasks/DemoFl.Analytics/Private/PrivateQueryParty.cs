@@ -1,7 +1,10 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
+using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Party side of a <see cref="PrivateQuery"/>. No cell can make it fail. The node's gate charges the privacy budget.</summary>
 internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartySubject

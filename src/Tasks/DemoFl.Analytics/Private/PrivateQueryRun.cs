@@ -1,6 +1,7 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Coordinator side of a <see cref="PrivateQuery"/>: a dry run, then one sum to which every leader adds noise.</summary>
 internal sealed class PrivateQueryRun(PrivateQuery query, NoiseTerms noise) : IRoundSubject

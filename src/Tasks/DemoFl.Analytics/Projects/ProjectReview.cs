@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Projects;

@@ -1,7 +1,6 @@
 using System.Text;
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;

@@ -1,6 +1,6 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 

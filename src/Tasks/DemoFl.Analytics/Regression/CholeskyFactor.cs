@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The Cholesky factorisation L L' of a symmetric matrix. Solves linear systems, or identifies collinear columns.</summary>
 internal sealed class CholeskyFactor

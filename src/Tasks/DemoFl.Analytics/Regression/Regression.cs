@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using DemoFl.Analytics.Studies;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The fitted model of a regression without a formula. Immutable.</summary>
 /// <param name="Family">The target's distribution family.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>A non-intercept column of the design matrix X: a numeric value, or an indicator of one or more categories.</summary>
 /// <param name="Term">The model term that it encodes.</param>

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The first counts of persons, noisy except at level audited. They determine the design before any cross product.</summary>
 internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.Sizes[^1].End.Value, Plan.Least.IsExact)

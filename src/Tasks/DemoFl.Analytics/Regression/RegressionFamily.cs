@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The distribution family of a generalised linear model, each with its canonical link.</summary>
 internal enum RegressionFamily

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Decides which categories get their own coefficient. A category with fewer than m rows must not, because its row of X'X would reveal

@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using System.Text;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The counts of a regression so far, and their effect on its rows.</summary>
 /// <param name="Level">The protection of the counts.</param>

@@ -1,9 +1,11 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Selects a party's rows for a <see cref="RegressionPlan"/>.</summary>
 internal static class RegressionRows

@@ -1,8 +1,9 @@
 using DemoFl.Analytics.Studies;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// The design matrix with standardised columns, which keep X'WX well conditioned in any units. Results do not depend on the scales, because

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>A numeric or categorical model term, derived from a schema field.</summary>
 /// <param name="Field">The field's index in the schema.</param>

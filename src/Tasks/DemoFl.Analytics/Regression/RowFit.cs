@@ -1,6 +1,6 @@
 using static MathNet.Numerics.SpecialFunctions;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>One row's contribution to an IRLS iteration.</summary>
 /// <param name="Residual">The target minus its fitted mean.</param>

@@ -1,6 +1,7 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Output;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The sections of an answer to a statistics query.</summary>
 internal enum AnswerPart

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Cell suppression: decides which exact values are revealed. Each covers at least m rows, and so does the difference of any two, because a

@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>A cell's row count and a digest of its row set.</summary>
 internal struct CellTally

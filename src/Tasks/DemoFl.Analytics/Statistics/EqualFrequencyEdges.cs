@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Round bin edges that divide the rows of a noisy histogram about equally, by linear interpolation within its bins.</summary>
 internal static class EqualFrequencyEdges

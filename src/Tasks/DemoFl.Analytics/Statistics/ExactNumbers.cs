@@ -1,6 +1,7 @@
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>A party's exact counts and sums, with zeros in suppressed cells.</summary>
 internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)

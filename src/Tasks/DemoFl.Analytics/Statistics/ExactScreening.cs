@@ -1,6 +1,6 @@
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Cell suppression at level audited, at exactly m rows. Parties send exact counts, and the server reduces each to a verdict, 1 for

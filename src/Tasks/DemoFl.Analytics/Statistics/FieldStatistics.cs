@@ -3,7 +3,7 @@ using System.Globalization;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>An exact or noisy row count.</summary>
 /// <param name="Rows">The count.</param>

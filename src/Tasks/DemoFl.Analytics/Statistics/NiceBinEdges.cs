@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Readable bin edges, in steps of 1, 2 or 5 times a power of ten.</summary>
 internal static class NiceBinEdges

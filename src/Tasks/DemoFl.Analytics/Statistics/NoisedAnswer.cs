@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>A party's noisy counts of persons and its non-empty flags, for the rounds before the exact one.</summary>
 internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountNoise noise)

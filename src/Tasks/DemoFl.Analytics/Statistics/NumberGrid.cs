@@ -1,7 +1,7 @@
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Histogram bins with round edges; the first and last bin are unbounded. The grid is chosen from noisy counts only.</summary>
 /// <param name="edges">Ascending edges, each included in the bin above it. Empty for a single bin.</param>

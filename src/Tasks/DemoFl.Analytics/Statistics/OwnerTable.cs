@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// A columnar in-memory snapshot of a party's dataset, with the fingerprints that the disclosure log needs. A query uses one snapshot even

@@ -1,8 +1,9 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Storage;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The source of a party's dataset. Immutable.</summary>
 /// <param name="Path">The data file. The owner's disclosure log is stored next to it.</param>

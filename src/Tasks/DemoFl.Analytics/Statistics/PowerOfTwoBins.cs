@@ -1,4 +1,4 @@
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Power-of-two bins on both sides of zero, which need no prior knowledge of a column's range.</summary>
 internal static class PowerOfTwoBins

@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>Buffers an unknown number of numeric rows in pooled blocks, without copying, until they are transposed to columns.</summary>
 internal sealed class RowBlocks(int width) : IDisposable

@@ -1,6 +1,6 @@
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Defends multi-column sums against differencing attacks. If an earlier answer covered nearly the same rows, the difference would expose

@@ -2,10 +2,12 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Projects;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Party side of <see cref="TableStatisticsRun"/>. Reads the dataset once per query and enforces the owner's disclosure log and minimum row

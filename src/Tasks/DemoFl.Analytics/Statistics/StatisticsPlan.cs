@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Text;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// The round request and cell suppression implied by a state of <see cref="TableStatisticsRun"/>. The coordinator and each party derive

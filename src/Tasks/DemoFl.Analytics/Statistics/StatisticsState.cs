@@ -2,8 +2,9 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.Migration;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The stages of a statistics query. Each is derived from the previous results.</summary>
 internal enum StatisticsStage

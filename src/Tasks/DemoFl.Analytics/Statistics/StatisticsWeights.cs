@@ -1,7 +1,7 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The weight vectors of summary statistics, for the linear test.</summary>
 internal static class StatisticsWeights

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Numerics;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>The result of a <see cref="TableStatisticsRun"/>. Immutable.</summary>
 /// <param name="Rows">The total row count.</param>

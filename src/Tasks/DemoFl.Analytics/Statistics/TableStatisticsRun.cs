@@ -1,10 +1,13 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics;
 
 /// <summary>
 /// Pooled descriptive statistics: counts, means, standard deviations, quantiles, category frequencies, contingency tables and correlations.

@@ -1,8 +1,8 @@
 using System.Text;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

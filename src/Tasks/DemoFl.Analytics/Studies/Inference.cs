@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using MathNet.Numerics;
 using MathNet.Numerics.LinearAlgebra;
 

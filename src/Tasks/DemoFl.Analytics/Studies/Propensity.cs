@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

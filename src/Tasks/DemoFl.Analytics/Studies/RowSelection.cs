@@ -1,5 +1,6 @@
-using DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Studies;
 

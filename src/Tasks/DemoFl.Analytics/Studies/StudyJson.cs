@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 

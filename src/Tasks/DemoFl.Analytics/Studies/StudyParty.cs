@@ -4,6 +4,7 @@ using DemoFl.Analytics.Migration;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Studies;
 

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables.Expressions;
 

@@ -1,7 +1,8 @@
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Migration;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Studies;
 

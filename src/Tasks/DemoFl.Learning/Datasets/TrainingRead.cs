@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

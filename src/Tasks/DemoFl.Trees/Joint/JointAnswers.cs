@@ -1,7 +1,9 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

@@ -1,5 +1,7 @@
+using DemoFl.Analytics;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

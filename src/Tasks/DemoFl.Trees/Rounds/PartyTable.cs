@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Learning;

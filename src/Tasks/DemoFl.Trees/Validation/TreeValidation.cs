@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

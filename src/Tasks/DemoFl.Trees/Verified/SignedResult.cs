@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

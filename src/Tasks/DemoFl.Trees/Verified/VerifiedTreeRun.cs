@@ -1,5 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Trees;
 

@@ -1,6 +1,6 @@
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 using Microsoft.Extensions.Time.Testing;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 

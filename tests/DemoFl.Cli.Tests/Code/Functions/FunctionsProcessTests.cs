@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 

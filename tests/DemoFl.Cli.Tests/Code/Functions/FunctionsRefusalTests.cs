@@ -6,6 +6,8 @@ using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 using DemoFl.Storage;
 

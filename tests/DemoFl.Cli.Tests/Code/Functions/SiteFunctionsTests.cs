@@ -1,9 +1,9 @@
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.JobCode;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 
 namespace DemoFl.Cli.Tests.Code;

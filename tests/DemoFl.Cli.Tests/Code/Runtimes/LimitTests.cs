@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Code;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
 
 namespace DemoFl.Cli.Tests.Code;

@@ -1,13 +1,13 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
 using DemoFl.Coordinator;
-using DemoFl.Functions;
 using DemoFl.Hosting.Remote;
 using DemoFl.Jobs;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Projects.Histories;
 

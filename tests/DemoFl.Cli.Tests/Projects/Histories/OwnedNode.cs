@@ -1,5 +1,4 @@
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node;
@@ -8,6 +7,8 @@ using DemoFl.Node.Owner;
 using DemoFl.Node.Rounds;
 using DemoFl.Node.Standby;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sharing;
 using DemoFl.Sites;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,8 +1,10 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
-using DemoFl.Functions;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sharing;
 
 namespace DemoFl.Cli.Tests.Projects.Histories;

@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Private;

@@ -1,5 +1,6 @@
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning.Tests.Subjects.Private;

@@ -1,3 +1,5 @@
+using DemoFl.Analytics;
+
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>The oracle: a textbook generalised linear model on the pooled rows.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Learning.Tests.Subjects.Statistics;
 using DemoFl.Tables;
 
@@ -199,7 +200,7 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
             row[4] == "yes" ? 1 : 0,
         ];
 
-    private async Task<(DemoFl.Learning.Regression? Regression, string Reason)> AskAsync(string[]? columns = null)
+    private async Task<(DemoFl.Analytics.Regression? Regression, string Reason)> AskAsync(string[]? columns = null)
     {
         _play.Deal(Heading, [.. _rows.Select(r => string.Join(',', r))]);
         return await _play.AskAsync(Schema, columns);

@@ -1,5 +1,7 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Tables;
 
@@ -41,7 +43,7 @@ internal sealed class RegressionPlay(TemporaryFolder folder)
     }
 
     /// <summary>The result, or why there is none.</summary>
-    public async Task<(DemoFl.Learning.Regression? Regression, string Reason)> AskAsync(
+    public async Task<(DemoFl.Analytics.Regression? Regression, string Reason)> AskAsync(
         TableSchema schema,
         string[]? columns = null,
         RegressionFamily? family = null,

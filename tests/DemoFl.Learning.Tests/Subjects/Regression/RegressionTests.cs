@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Tables;
 
@@ -7,7 +8,7 @@ namespace DemoFl.Learning.Tests.Subjects.Regression;
 /// <summary>Secure aggregation over three owners' datasets gives the pooled fit.</summary>
 public sealed class RegressionTests : InMemoryFolderTests
 {
-    private static readonly string[] Names = [DemoFl.Learning.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
+    private static readonly string[] Names = [DemoFl.Analytics.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
 
     private readonly RegressionPlay _play;
 

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Statistics;

@@ -1,4 +1,5 @@
 using System.Numerics;
+using DemoFl.Rounds;
 
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Analytics;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 

@@ -1,5 +1,7 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Tables;
 

@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning.Tests;

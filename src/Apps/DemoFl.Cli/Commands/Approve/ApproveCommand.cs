@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Cli.Configuration;
 using DemoFl.Consent;
 using DemoFl.JobCode;
-using DemoFl.Learning;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Commands;

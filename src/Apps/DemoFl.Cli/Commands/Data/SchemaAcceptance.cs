@@ -1,4 +1,6 @@
 using System.CommandLine;
+using DemoFl.Analytics;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Tables;
 

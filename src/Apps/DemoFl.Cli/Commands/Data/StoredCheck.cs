@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;

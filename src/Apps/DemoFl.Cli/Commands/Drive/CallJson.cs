@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Commands.Drive;
 

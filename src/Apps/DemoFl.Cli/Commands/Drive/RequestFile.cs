@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Commands.Drive;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using DemoFl.Cli.Commands.Drive;
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Commands.Job;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics;
 using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Learning;

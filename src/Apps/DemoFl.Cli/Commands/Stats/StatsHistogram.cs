@@ -1,5 +1,5 @@
 using System.CommandLine;
-using DemoFl.Learning;
+using DemoFl.Analytics;
 
 namespace DemoFl.Cli.Commands.Stats;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

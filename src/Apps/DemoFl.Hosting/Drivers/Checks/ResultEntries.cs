@@ -1,5 +1,5 @@
 using System.Globalization;
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

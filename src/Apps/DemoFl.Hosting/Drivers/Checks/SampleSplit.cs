@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using DemoFl.Functions;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.JobCode;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Hosting.Drivers;
 

@@ -3,6 +3,7 @@ using DemoFl.Learning;
 using DemoFl.Learning.Direct;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 
 namespace DemoFl.Lab.Attack.Byzantine;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>A function with all the parameters that a call may give it.</summary>
 internal sealed record FunctionRules(string Name, ParameterRule[] Parameters);

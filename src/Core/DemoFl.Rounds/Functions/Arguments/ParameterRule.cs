@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
-namespace DemoFl.Functions;
+namespace DemoFl.Rounds.Functions;
 
 /// <summary>The values that a parameter takes. The names are those of the runners' replies and of a job's terms.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<ParameterKind>))]

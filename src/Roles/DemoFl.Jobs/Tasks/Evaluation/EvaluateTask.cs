@@ -2,11 +2,13 @@ using System.Text.Json.Nodes;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Evaluations;
 using DemoFl.Analytics.Studies;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;

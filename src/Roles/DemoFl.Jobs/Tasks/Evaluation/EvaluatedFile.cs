@@ -2,6 +2,7 @@ using System.Text.Json;
 using DemoFl.Analytics.Evaluations;
 using DemoFl.Learning;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

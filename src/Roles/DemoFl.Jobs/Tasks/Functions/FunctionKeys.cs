@@ -1,4 +1,4 @@
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Jobs;
 

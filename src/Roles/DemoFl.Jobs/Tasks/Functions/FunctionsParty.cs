@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sharing;
 
 namespace DemoFl.Jobs;

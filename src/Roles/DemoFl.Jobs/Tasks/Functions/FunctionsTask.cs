@@ -1,9 +1,10 @@
 using DemoFl.Coordinator.Calls;
-using DemoFl.Functions;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Jobs;
 

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

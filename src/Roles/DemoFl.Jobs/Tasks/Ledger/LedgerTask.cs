@@ -1,7 +1,7 @@
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

@@ -1,8 +1,9 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Relay;
+using DemoFl.Rounds.Functions;
+using DemoFl.Rounds.Reporting;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;
@@ -27,7 +28,7 @@ internal static class KeptFields
     {
         if (ObjectionToNames(schema, layout.Columns.Select(column => column.Name)) is { } objection)
         {
-            throw new InvalidDataException($"{Reporting.Prose.Capitalised(objection)}.");
+            throw new InvalidDataException($"{Prose.Capitalised(objection)}.");
         }
 
         var others = schema.Fields.Where(field => !Array.Exists(layout.Columns, column => column.Name == field.Name));
@@ -69,7 +70,7 @@ internal static class KeptFields
             return job;
         }
 
-        string names = Reporting.Prose.List(used.Select(field => $"'{Reporting.TextTable.Printable(field.Name)}'"), limit: 5);
+        string names = Prose.List(used.Select(field => $"'{Reporting.TextTable.Printable(field.Name)}'"), limit: 5);
         var note = FunctionCodes.KeptColumns.Of(
             $"The job uses {names}, which site functions have computed. The rules on small cells do not cover such columns, so each "
                 + "round counts towards the project's max-calls and max-numbers."

@@ -1,9 +1,10 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
-using DemoFl.Functions;
 using DemoFl.Learning;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Functions;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;

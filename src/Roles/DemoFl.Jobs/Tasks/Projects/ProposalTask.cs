@@ -1,8 +1,9 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

@@ -1,9 +1,11 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Analytics.Output;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Reporting;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;

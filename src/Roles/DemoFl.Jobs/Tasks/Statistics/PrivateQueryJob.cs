@@ -1,6 +1,7 @@
-using DemoFl.Learning;
+using DemoFl.Analytics;
 using DemoFl.Privacy;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Jobs;

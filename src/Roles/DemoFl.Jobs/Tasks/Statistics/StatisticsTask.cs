@@ -1,6 +1,6 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Output;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Reporting;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Reporting;

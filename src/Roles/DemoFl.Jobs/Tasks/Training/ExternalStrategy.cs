@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using DemoFl.Learning;
 using DemoFl.Node.Trainers;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.V1;
 using DemoFl.Wire;

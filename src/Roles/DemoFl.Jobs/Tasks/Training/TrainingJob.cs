@@ -2,6 +2,7 @@ using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

@@ -1,6 +1,6 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Relay;
 
 namespace DemoFl.Jobs;
 

@@ -1,7 +1,9 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 
 namespace DemoFl.Jobs;
 

@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using DemoFl.Rounds;
 using DemoFl.Trees;
 using static DemoFl.Jobs.JobSetting;
 

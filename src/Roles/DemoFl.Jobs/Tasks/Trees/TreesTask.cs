@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Rounds;
 using DemoFl.Storage;
 using DemoFl.Trees;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

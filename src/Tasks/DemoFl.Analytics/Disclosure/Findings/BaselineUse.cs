@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Disclosure;
 

@@ -1,6 +1,5 @@
 using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Disclosure;
 

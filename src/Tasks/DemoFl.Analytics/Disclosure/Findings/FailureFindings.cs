@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Disclosure;

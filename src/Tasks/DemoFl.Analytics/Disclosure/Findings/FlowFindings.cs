@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Text;
 using DemoFl.Analytics.Studies;
-using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 

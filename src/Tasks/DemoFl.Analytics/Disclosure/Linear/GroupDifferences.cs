@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Disclosure;

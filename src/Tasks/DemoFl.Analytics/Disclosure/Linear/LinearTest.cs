@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Values of a site's rows that follow from exact answers.</summary>

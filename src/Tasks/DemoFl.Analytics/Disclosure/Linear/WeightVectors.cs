@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Numerics;
 using System.Text;
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;

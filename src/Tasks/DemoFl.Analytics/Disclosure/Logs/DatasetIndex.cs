@@ -5,7 +5,7 @@ using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// The datasets whose disclosure logs the nodes of a state folder have used, so that one command finds all their requests, and a table

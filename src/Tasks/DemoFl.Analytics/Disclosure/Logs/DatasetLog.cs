@@ -1,7 +1,8 @@
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Makes the disclosure log of a node's dataset follow the data through links, renames and new exports, and tells the owner. Thread-safe.

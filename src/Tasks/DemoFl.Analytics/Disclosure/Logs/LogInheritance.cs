@@ -1,10 +1,9 @@
 using System.Text;
-using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Adds one disclosure log and the files beside it to another. Approvals, which are folders, stay behind.</summary>
 internal static class LogInheritance

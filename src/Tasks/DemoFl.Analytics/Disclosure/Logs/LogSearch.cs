@@ -1,7 +1,9 @@
+using DemoFl.Analytics.Migration;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Finds the other disclosure logs that have answered for a dataset's rows. Writes nothing.</summary>
 internal sealed class LogSearch

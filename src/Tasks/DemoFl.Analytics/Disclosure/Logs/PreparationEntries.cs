@@ -1,6 +1,6 @@
 using DemoFl.Privacy;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>The stored logs of questions mark a table's preparation only by its text, so that text is part of their format.</summary>
 internal static class PreparationEntries

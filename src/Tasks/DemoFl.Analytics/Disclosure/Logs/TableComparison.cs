@@ -1,9 +1,10 @@
 using System.Text.Json;
 using DemoFl.Analytics.Plans;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Compares one version of a dataset with others, by the sketches beside their disclosure logs. Not thread-safe.</summary>
 /// <param name="file">The dataset's path, which is no link.</param>

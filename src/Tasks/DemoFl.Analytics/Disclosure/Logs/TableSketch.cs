@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
-namespace DemoFl.Learning;
+namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// Recognises a table's rows in another export, whatever its format and order. It has a bottom-k (MinHash) sample of whole rows, and of

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Plans;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

@@ -4,6 +4,7 @@ using DemoFl.Analytics.Migration;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Disclosure;
 

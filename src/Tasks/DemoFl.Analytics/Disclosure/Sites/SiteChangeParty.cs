@@ -3,6 +3,7 @@ using System.Text;
 using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Disclosure;
 

@@ -2,6 +2,7 @@ using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Disclosure;
 

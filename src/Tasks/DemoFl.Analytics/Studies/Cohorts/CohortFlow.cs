@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using DemoFl.Learning;
+using DemoFl.Analytics.Disclosure;
 
 namespace DemoFl.Analytics.Studies;
 

@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>Presents a <see cref="CohortFlow"/>. The steps around a hidden stage share a line.</summary>

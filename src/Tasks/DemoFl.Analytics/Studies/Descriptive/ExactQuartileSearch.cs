@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Studies;

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 

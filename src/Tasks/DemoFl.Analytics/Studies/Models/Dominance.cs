@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>How a site's rows share the weight in a sum.</summary>

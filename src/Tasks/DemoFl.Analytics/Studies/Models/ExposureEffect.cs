@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;

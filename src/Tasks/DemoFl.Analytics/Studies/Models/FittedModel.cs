@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.BySite;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
 

@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>A value of the key <c>family</c>, which refines one of the three families with a canonical link.</summary>

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Studies;

@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>The ROC curve and the calibration plot. The diagonal is chance in one, and perfect calibration in the other.</summary>

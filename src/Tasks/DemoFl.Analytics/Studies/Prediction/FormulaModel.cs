@@ -38,7 +38,7 @@ internal sealed record FormulaModel(
     /// <summary>Of the coefficients, with zeros for an undefined one; null if it is withheld.</summary>
     public double[][]? Covariance { get; init; }
 
-    public static FormulaModel Of(FittedModel model, StudyQuestion question, Learning.Coefficient[] coefficients, double[][]? covariance)
+    public static FormulaModel Of(FittedModel model, StudyQuestion question, Coefficient[] coefficients, double[][]? covariance)
     {
         var stored = Array.ConvertAll(coefficients, c => new ModelCoefficient(c.Name, double.IsFinite(c.Value) ? c.Value : null));
         var variables = Array.ConvertAll(model.Design.Variables, VariableCoding.Of);

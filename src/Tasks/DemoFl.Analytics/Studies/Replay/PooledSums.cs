@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using DemoFl.Rounds;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Analytics.BySite;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Studies;
 

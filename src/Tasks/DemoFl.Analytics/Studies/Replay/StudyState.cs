@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Migration;
-using DemoFl.Learning;
+using DemoFl.Rounds;
 
 namespace DemoFl.Analytics.Studies;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;

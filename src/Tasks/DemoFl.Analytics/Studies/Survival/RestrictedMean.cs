@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
 

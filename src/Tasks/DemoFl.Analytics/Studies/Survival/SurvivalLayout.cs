@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;

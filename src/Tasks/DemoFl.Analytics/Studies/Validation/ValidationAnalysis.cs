@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.BySite;
+using DemoFl.Rounds;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -52,7 +53,7 @@ internal sealed class ValidationAnalysis : Analysis
     /// <summary>Risks are compared only within a site's risk sets.</summary>
     public override bool PoolsWeights => Survival is null;
 
-    public override long MaxValues => (ScoreBins.MaxCounts / Learning.ExactSum.Words) + 1 + _source.MaxValues;
+    public override long MaxValues => (ScoreBins.MaxCounts / ExactSum.Words) + 1 + _source.MaxValues;
 
     public bool IsWrittenScore(RowExpression expression) => _source is PublishedScore written && written.ScoreKey == expression.Key;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

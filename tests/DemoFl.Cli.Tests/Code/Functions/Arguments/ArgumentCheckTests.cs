@@ -1,6 +1,6 @@
-using DemoFl.Functions;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
 
 namespace DemoFl.Cli.Tests.Code;

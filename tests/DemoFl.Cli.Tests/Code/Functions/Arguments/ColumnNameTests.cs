@@ -1,6 +1,6 @@
 using System.Text.Json;
-using DemoFl.Functions;
 using DemoFl.Jobs;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Cli.Tests.Code;
 

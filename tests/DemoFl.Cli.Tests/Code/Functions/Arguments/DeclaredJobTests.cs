@@ -1,4 +1,4 @@
-using DemoFl.Functions;
+using DemoFl.Rounds.Functions;
 using static DemoFl.Cli.Tests.Code.FunctionsFederation;
 
 namespace DemoFl.Cli.Tests.Code;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using DemoFl.Learning;
+using DemoFl.Analytics;
+using DemoFl.Rounds;
 using DemoFl.Sharing;
 using DemoFl.Tables;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Analytics;
 using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Trees;

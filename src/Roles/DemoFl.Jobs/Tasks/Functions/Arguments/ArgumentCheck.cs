@@ -1,5 +1,5 @@
-using DemoFl.Functions;
 using DemoFl.Reporting;
+using DemoFl.Rounds.Functions;
 
 namespace DemoFl.Jobs;
 

@@ -2,7 +2,8 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
-using DemoFl.Reporting;
+using DemoFl.Rounds;
+using DemoFl.Rounds.Reporting;
 using static DemoFl.Jobs.JobSetting;
 
 namespace DemoFl.Jobs;

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Analytics.Studies;

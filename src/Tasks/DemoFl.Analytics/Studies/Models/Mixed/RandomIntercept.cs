@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
 
