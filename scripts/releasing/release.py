@@ -19,7 +19,7 @@ from release_checks import (
     version_of)
 
 CHECKOUT = Path(__file__).resolve().parents[2]
-KUBERNETES_SCHEMAS = Path("tests/DemoFl.Cli.Tests/Deployment/Node/node_modules")
+KUBERNETES_SCHEMAS = Path("tests/DemoFl.Journeys.Tests/Cli/Deployment/Node/node_modules")
 COMPATIBILITY_CHECK = CHECKOUT.parent / "shared" / "compat" / "check"
 COMPARISON = CHECKOUT / "scripts" / "compare"
 RUNTIMES = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"]

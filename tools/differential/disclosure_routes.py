@@ -1,6 +1,6 @@
 """Tries each known route to a planted patient, with a service and three nodes of the build in $DEMOFL on this machine.
 
-The auditor in tests/DemoFl.Jobs.Tests/Audit runs only this checkout. This script runs any build that has the job service.
+The auditor in tests/DemoFl.Tasks.Tests/Analytics/Audit runs only this checkout. This script runs any build that has the job service.
 The exit code is 1 if a route is open.
 """
 

@@ -23,7 +23,7 @@ COPIED = [
     "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
     "deploy/container/Containerfile", "docs/operate/deployment.md", "src/Apps/DemoFl.Cli/packages.lock.json",
-    "tests/DemoFl.Cli.Tests/packages.lock.json", "tools/chaos/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
+    "tests/DemoFl.Apps.Tests/Cli/packages.lock.json", "tools/chaos/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
     "examples/methods/quantiles/Quantiles.csproj"]
 
 
@@ -105,7 +105,7 @@ def test_an_existing_folder_is_not_replaced(checkout, tmp_path):
 
 
 def test_set_version_changes_every_mention_and_no_other_package(checkout):
-    locked = checkout.folder / "tests/DemoFl.Cli.Tests/packages.lock.json"
+    locked = checkout.folder / "tests/DemoFl.Apps.Tests/Cli/packages.lock.json"
     locked.write_text(locked.read_text() + f'\n"Other": "[{VERSION}, )"\n')
     checkout.run("set-version", "9.9.9")
     checkout.commit()

@@ -6,12 +6,12 @@ using DemoFl.Tests;
 namespace DemoFl.Mutation;
 
 /// <summary>
-/// Tries mutants of a node's owner side on the histories of DemoFl.Cli.Tests, which must be built. Those libraries need source generators,
+/// Tries mutants of a node's owner side on the histories of DemoFl.Data.Tests, which must be built. Those libraries need source generators,
 /// so MSBuild compiles their <see cref="Schemata"/>, into a temporary folder. A history uses several threads, so one mutant runs at a time.
 /// </summary>
 internal sealed class ProjectLaboratory : IDisposable
 {
-    private const string Tests = "DemoFl.Cli.Tests";
+    private const string Tests = "DemoFl.Data.Tests";
     private const string SwitchName = "DemoFl.ActiveMutant";
 
     private const string Switch = $$"""
@@ -119,7 +119,7 @@ internal sealed class ProjectLaboratory : IDisposable
     {
         string built = Path.Combine(Repository.Root, "tests", Tests, "bin", "Release", "net11.0");
         var tests = new Context([_folder.FullName, built]).LoadFromAssemblyName(new AssemblyName(Tests));
-        var histories = tests.GetType($"{Tests}.Projects.Histories.ProjectHistoryTests", throwOnError: true)!;
+        var histories = tests.GetType("DemoFl.Consent.Tests.Histories.ProjectHistoryTests", throwOnError: true)!;
         return histories.GetMethod("FirstViolation")!.CreateDelegate<Func<ulong, int, string?>>();
     }
 

@@ -1,0 +1,5 @@
+namespace DemoFl.Relay.Tests.Hostile;
+
+/// <summary>The contract in plaintext.</summary>
+[Slow]
+public sealed class H2cFloodTests() : FloodContract(useTls: false);

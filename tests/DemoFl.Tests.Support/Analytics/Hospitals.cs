@@ -1,0 +1,197 @@
+using DemoFl.Analytics.BySite;
+using DemoFl.Jobs;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Reporting;
+using DemoFl.Rounds;
+using DemoFl.Sharing;
+using DemoFl.Tables;
+
+namespace DemoFl.Analytics.Tests.Levels;
+
+/// <summary>Sites with files and disclosure logs, and a server that sums their answers without a network or noise.</summary>
+internal sealed class Hospitals
+{
+    public const string Schema = """
+        {"target": "y", "fields": [
+          {"name": "age", "type": "number", "constraints": {"minimum": 0, "maximum": 120}},
+          {"name": "load", "type": "number"},
+          {"name": "job", "type": "string", "categories": ["clerk", "nurse", "cook", "mayor"]},
+          {"name": "sex", "type": "string", "categories": ["f", "m"]},
+          {"name": "y", "type": "number", "constraints": {"minimum": 0, "maximum": 100}}]}
+        """;
+
+    private readonly TemporaryFolder _folder;
+    private readonly string _header = "age,load,job,sex,y";
+    private RunId _run;
+
+    public Hospitals(TemporaryFolder folder, int sites = 3, int rows = 150)
+    {
+        var random = new Random(5);
+        string[] jobs = ["clerk", "nurse", "cook"];
+        string Row(int i) =>
+            FormattableString.Invariant($"{random.Next(2000, 8000) / 100.0},,{jobs[i % 3]},{"fm"[i % 2]},{random.Next(1, 99)}");
+        _folder = folder;
+        Rows = [.. Enumerable.Range(0, sites).Select(_ => Enumerable.Range(0, rows).Select(Row).ToList())];
+        folder.Write("schema.json", Schema);
+    }
+
+    /// <summary>Sites with other tables, each with its header.</summary>
+    public Hospitals(TemporaryFolder folder, string schema, string[][] tables)
+    {
+        _folder = folder;
+        _header = tables[0][0];
+        Rows = [.. tables.Select(lines => lines[1..].ToList())];
+        folder.Write("schema.json", schema);
+    }
+
+    /// <summary>Each site's lines. The column load is empty, and nobody is a mayor.</summary>
+    public List<List<string>> Rows { get; }
+
+    /// <summary>Makes a site's dataset from its file, for each question.</summary>
+    public Func<string, OwnerTableSource> Offer { get; set; } = path => Datasets.TableOf($"csv:{path}", DatasetLimits.None);
+
+    /// <summary>Appended to each file's path, as in <c>,mapping=FILE</c>.</summary>
+    public string Options { get; init; } = "";
+
+    /// <summary>Each owner's policy on their site's own figures; null for sites that do not know their ids.</summary>
+    public bool?[]? Consents { get; set; }
+
+    /// <summary>Changes each state before the server broadcasts it.</summary>
+    public Func<SubjectState, SubjectState> Tamper { get; set; } = state => state;
+
+    public bool KeepsBooks { get; set; } = true;
+
+    /// <summary>Whether the server runs each task as it does for one user's own data.</summary>
+    public bool IsLocalRun { get; init; }
+
+    /// <summary>Whether the owners accept level audited, and so are asked about no filter, reading or finding of the linear test.</summary>
+    public bool IsAudited { get; set; }
+
+    /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
+    public List<(long[] Sum, SubjectState State)> Seen { get; } = [];
+
+    /// <summary>The last job's answers that were not blank.</summary>
+    public int Answers { get; private set; }
+
+    public LoggedQuestion[] QuestionsAt(int site) => QuestionLog.Read(SourceOf(site).Book);
+
+    public OwnerTableSource SourceOf(int site)
+    {
+        string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
+        return Offer(path + Options) with { IsAudited = IsAudited };
+    }
+
+    public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
+
+    public JobValues ValuesOf(string job) =>
+        JobFile.Read(
+            null,
+            [
+                .. $"task={job}".Split(job.Contains('|', StringComparison.Ordinal) ? " | " : " "),
+                $"schema={(job.StartsWith('h') ? "none" : _folder["schema.json"])}",
+            ]
+        );
+
+    /// <param name="job">The task, then settings, separated by spaces or else by bars.</param>
+    /// <param name="subject">Replaces the name in the round requests.</param>
+    /// <param name="stored">The state to resume from; null to begin.</param>
+    public async Task<TaskResult> AskAsync(string job, string? subject = null, SubjectState? stored = null)
+    {
+        var values = ValuesOf(job);
+        var made = JobFactory.Make(values);
+        made = IsLocalRun ? made with { Subject = made.Subject!.ForLocalRun() } : made;
+        var parties = Rows.Select((_, site) => HandlersOf(SourceOf(site), site)).ToArray();
+        var state = stored ?? made.Begin!;
+        Seen.Clear();
+        Answers = 0;
+        _run = new RunId(_run.Value + 1);
+        while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        {
+            var terms = question.Terms;
+            var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
+            Assert.InRange(order.Length, 1, made.Parameters.Length);
+            var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
+            state = Tamper(made.About.Take(state, order, sum).State);
+            Seen.Add((sum.Integers(), state));
+        }
+
+        return made.About.Next(state) is NextStep.End { Succeeded: false } end
+            ? throw new NoAnswerException(end.Reason)
+            : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+    }
+
+    /// <summary>Has every site answer the first round of trees.</summary>
+    public async Task BeginAsync(string job)
+    {
+        var made = JobFactory.Make(ValuesOf(job));
+        var question = (SubjectQuestion)((NextStep.Ask)made.About.Next(made.Begin!)).Question;
+        _run = new RunId(_run.Value + 1);
+        var order = OrderOf(question.Terms);
+        foreach (var source in Rows.Select((_, site) => SourceOf(site)))
+        {
+            var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBooks) { Filter = made.Table!.FilterText };
+            var party = TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset)[order.Terms.Subject];
+            await party.AnswerAsync(order, new Broadcast(made.Begin!), default);
+        }
+    }
+
+    public async Task<string> RefusalAsync(string job, string? subject = null) =>
+        (await Assert.ThrowsAsync<NoAnswerException>(() => AskAsync(job, subject))).Message;
+
+    public SubjectOrder OrderOf(SubjectTerms terms, int dropouts = 0) =>
+        new(
+            _run,
+            new Round(1),
+            terms,
+            Layout.Masked,
+            [.. Rows.Select((_, site) => new NodeId(Hash256.Of([(byte)site])))],
+            Rows.Count - dropouts,
+            default,
+            default
+        );
+
+    public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
+    {
+        var sum = new RingVector(RingWidth.Bits64, order.Length);
+        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
+        using var round = new CancellationTokenSource();
+        foreach (var (site, party) in parties.Index())
+        {
+            IRoundContent content = Consents is null ? new Broadcast(state) : new SigningNode(state, order.Participants[site]);
+            var vector = new RingVector(RingWidth.Bits64, order.Length);
+            var answer = await party.AnswerAsync(order, content, round.Token);
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
+            answer.Write(vector, lanes);
+            sum.Add(vector);
+            Answers += answer is BlankAnswer ? 0 : 1;
+        }
+
+        // A node cancels each round when it ends, so a party must not keep the token.
+        await round.CancelAsync();
+        return new RoundSum(Rows.Count, sum, lanes, []);
+    }
+
+    private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, int site) =>
+        TaskRegistry.HandlersFor(
+            TaskRegistry.Queries.Select(task => task.Name),
+            new PartyDataset(
+                name => Datasets.LoadColumn($"csv:{source.Path}{Options}", name, DatasetLimits.None),
+                () => source,
+                10,
+                KeepsBooks
+            )
+            {
+                Gate = new() { Author = "analyst" },
+                Owner = new SiteOwner($"site-{site}") { Consents = Consents?[site] },
+            }
+        );
+
+    public sealed class Broadcast(SubjectState state) : IRoundContent
+    {
+        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
+
+        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
+            throw new NotSupportedException();
+    }
+}
