@@ -1,6 +1,7 @@
 using System.IO.Enumeration;
 using DemoFl.Learning;
 using DemoFl.Sdk;
+using TorchSharp.Modules;
 
 namespace DemoFl.TorchSharp;
 
@@ -54,7 +55,7 @@ internal sealed record ModuleTensor(string[] Names, Tensor Value)
             string path = string.Join('.', names[0].Split('.')[..^1]);
             var owner = owners[path].FirstOrDefault() ?? module;
             bool isParameter = parameters.Contains(value.Handle);
-            bool isStatistic = (owner is TorchSharp.Modules.NormBase || ModuleModes.IsScriptedNorm(owner)) && value.is_floating_point();
+            bool isStatistic = (owner is NormBase || ModuleModes.IsScriptedNorm(owner)) && value.is_floating_point();
             bool isTrained = isParameter ? value.requires_grad : isStatistic && owner.training;
             bool mayChange = !isParameter && !isStatistic && value.is_floating_point() && !frozen.Contains(path);
             bool isLocal = local.Any(pattern => names.Any(name => Matches(pattern, name)));

@@ -51,7 +51,7 @@ internal abstract class PartyAnswer
     internal AnswerForm Form { get; init; }
 
     /// <summary>The software with which a site function has computed the answer. The server gets it beside the vector.</summary>
-    internal Functions.SiteVersions Versions { get; init; } = Functions.SiteVersions.None;
+    internal DemoFl.Functions.SiteVersions Versions { get; init; } = DemoFl.Functions.SiteVersions.None;
 
     /// <summary>Writes the answer. Call only once: a second stochastic rounding would leak information about it.</summary>
     /// <param name="vector">Zeroed, of the requested length. In the aggregation mode without leaders it may take raw float32 bytes.</param>

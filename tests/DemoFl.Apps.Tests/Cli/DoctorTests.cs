@@ -19,7 +19,7 @@ public sealed class DoctorTests : FolderTests
         Assert.Empty(Folder.Files);
     }
 
-    [Code.SandboxTheory]
+    [JobCode.Tests.SandboxTheory]
     [InlineData("name: north\nkeys: small/keys\ndata: generated", "small/keys, for the owner's logs")]
     [InlineData("name: north\nkeys: keys\ndata: small/north.csv", "small, for the disclosure log")]
     [InlineData("service: true\nfolder: small/runs", "small/runs, for the runs")]

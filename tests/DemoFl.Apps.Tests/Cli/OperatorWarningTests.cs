@@ -8,7 +8,7 @@ using DemoFl.Relay.Jobs;
 namespace DemoFl.Cli.Tests;
 
 /// <summary>What the commands tell an operator, who would otherwise have to remember it.</summary>
-public sealed class OperatorWarningTests : Kits.ConfiguredTests
+public sealed class OperatorWarningTests : Hosting.Tests.Kits.ConfiguredTests
 {
     private static readonly IdentityKey Key = IdentityKey.Create();
 

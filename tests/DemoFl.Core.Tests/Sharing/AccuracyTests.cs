@@ -8,7 +8,7 @@ public sealed class AccuracyTests
     private const double DoubleRounding = 1.0 / (1L << 53);
     private const double FloatRounding = 1.0 / (1L << 24);
 
-    public static IEnumerable<object[]> Rounds
+    public static IEnumerable<ITheoryDataRow> Rounds
     {
         get
         {

@@ -8,7 +8,7 @@ namespace DemoFl.Sharing.Tests;
 [Trait("Seeds", "Shifted")]
 public sealed class MaskedRoundTests
 {
-    public static IEnumerable<object[]> Rings => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
+    public static IEnumerable<ITheoryDataRow> Rings => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]
     [MemberData(nameof(Rings))]

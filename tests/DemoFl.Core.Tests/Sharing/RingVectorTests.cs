@@ -7,7 +7,7 @@ public sealed class RingVectorTests
 {
     private static readonly int[] Lengths = [0, 1, 2, 3, 7, 8, 15, 16, 17, 31, 33, 63, 64, 65, 127, 1000, 1025];
 
-    public static IEnumerable<object[]> Rings =>
+    public static IEnumerable<ITheoryDataRow> Rings =>
         new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]

@@ -6,10 +6,10 @@ namespace DemoFl.Sharing.Tests;
 [Slow]
 public sealed class ViewTests
 {
-    public static IEnumerable<object[]> Rings =>
+    public static IEnumerable<ITheoryDataRow> Rings =>
         new TheoryData<RingWidth>(RingWidth.Bits8, RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
-    public static IEnumerable<object[]> RingsOfUpdates => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
+    public static IEnumerable<ITheoryDataRow> RingsOfUpdates => new TheoryData<RingWidth>(RingWidth.Bits16, RingWidth.Bits32, RingWidth.Bits64);
 
     [Theory]
     [MemberData(nameof(RingsOfUpdates))]

@@ -5,7 +5,7 @@ public class ConsensusBoundsTests
 {
     private static readonly ByteString Short = ByteString.CopyFrom(new byte[31]);
 
-    public static IEnumerable<object[]> Frames
+    public static IEnumerable<ITheoryDataRow> Frames
     {
         get
         {

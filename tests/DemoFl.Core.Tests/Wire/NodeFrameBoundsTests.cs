@@ -7,7 +7,7 @@ public class NodeFrameBoundsTests
     private static readonly ByteString Large = ByteString.CopyFrom(new byte[WireLimits.MaxCredentialBytes + 1]);
     private static readonly string LongText = new('x', WireLimits.MaxText + 1);
 
-    public static IEnumerable<object[]> Frames
+    public static IEnumerable<ITheoryDataRow> Frames
     {
         get
         {
@@ -89,7 +89,7 @@ public class NodeFrameBoundsTests
     public void FromContent_NothingInside_IsRefused() =>
         Assert.Throws<WireFormatException>(() => PeerContents.FromContent(new V1.PeerContent(), Samples.Sealed(SealedKind.Confirm)));
 
-    public static IEnumerable<object[]> Contents => new TheoryData<string, SealedKind, V1.PeerContent>
+    public static IEnumerable<ITheoryDataRow> Contents => new TheoryData<string, SealedKind, V1.PeerContent>
     {
         { "announcement.nonce", SealedKind.Announcement, new V1.PeerContent { Announcement = new V1.Announcement { Nonce = Short } } },
         { "affirmation.leaders", SealedKind.Affirmation, new V1.PeerContent { Affirmation = new V1.Affirmation { Leaders = Short } } },

@@ -15,19 +15,19 @@ public sealed class PooledPiecesTests
     [
         Sealed(32, 1), Sealed(32, 200), Sealed(32, 64 * 1024), Sealed(32, WireLimits.MaxEnvelopeBytes), Sealed(32, 0), Sealed(31, 5), Sealed(0, 5),
         new Envelope { Refused = true }.ToByteArray(),
-        [.. Sealed(32, 4), 0x18, 0x01],              // refused comes behind
-        [.. Sealed(32, 3), .. Sealed(32, 5)],        // the last of each field counts
-        [.. Sealed(32, 0), 0x12, 0x83, 0x80, 0x00, 1, 2, 3],
+        (byte[])[.. Sealed(32, 4), 0x18, 0x01],              // refused comes behind
+        (byte[])[.. Sealed(32, 3), .. Sealed(32, 5)],        // the last of each field counts
+        (byte[])[.. Sealed(32, 0), 0x12, 0x83, 0x80, 0x00, 1, 2, 3],
     ];
 
     public static TheoryData<byte[]> Messages =>
     [
         Frame(1), Frame(127), Frame(128), Frame(16_384), Frame(WireLimits.PieceBytes), Frame(WireLimits.PieceBytes + 1), Frame(0),
         new VectorFrame { Header = new VectorHeader { ByteLength = 7 } }.ToByteArray(),
-        [],
-        [.. Frame(3), .. Frame(5)],                 // the last of a oneof counts
-        [0x12, 0x83, 0x80, 0x80, 0x00, 1, 2, 3],    // a length with zeros behind it
-        [.. Frame(4), 0x18, 0x01],                  // a field of a later release
+        (byte[])[],
+        (byte[])[.. Frame(3), .. Frame(5)],                 // the last of a oneof counts
+        (byte[])[0x12, 0x83, 0x80, 0x80, 0x00, 1, 2, 3],    // a length with zeros behind it
+        (byte[])[.. Frame(4), 0x18, 0x01],                  // a field of a later release
     ];
 
     [Theory]

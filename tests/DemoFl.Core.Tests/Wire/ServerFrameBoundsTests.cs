@@ -7,7 +7,7 @@ public class ServerFrameBoundsTests
     private static readonly ByteString Large = ByteString.CopyFrom(new byte[WireLimits.MaxCredentialBytes + 1]);
     private static readonly string LongText = new('x', WireLimits.MaxText + 1);
 
-    public static IEnumerable<object[]> Frames
+    public static IEnumerable<ITheoryDataRow> Frames
     {
         get
         {
@@ -72,7 +72,7 @@ public class ServerFrameBoundsTests
         }
     }
 
-    public static IEnumerable<object[]> Specs
+    public static IEnumerable<ITheoryDataRow> Specs
     {
         get
         {

@@ -3,7 +3,7 @@ namespace DemoFl.Wire.Tests;
 /// <summary>The messages of which the coordinator signs something are refused when anything in them or in the signature was changed.</summary>
 public class SignatureTests
 {
-    public static IEnumerable<object[]> Signed => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame, ByteString>, string>
+    public static IEnumerable<ITheoryDataRow> Signed => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame, ByteString>, string>
     {
         { "leader set", Samples.Frame<ServerMessage.LeadersAnnounced>, (f, s) => f.LeadersAnnounced.Leaders.Signature = s, LeaderSet.Domain },
         { "leader set", Samples.Frame<ServerMessage.SlotOffered>, (f, s) => f.SlotOffered.Leaders.Signature = s, LeaderSet.Domain },
@@ -40,7 +40,7 @@ public class SignatureTests
         Assert.True(asked == domain, $"the {name} is verified under {asked}");
     }
 
-    public static IEnumerable<object[]> Altered => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame>>
+    public static IEnumerable<ITheoryDataRow> Altered => new TheoryData<string, Func<V1.ServerFrame>, Action<V1.ServerFrame>>
     {
         { "term", Samples.Frame<ServerMessage.LeadersAnnounced>, f => f.LeadersAnnounced.Leaders.Term++ },
         { "holder", Samples.Frame<ServerMessage.LeadersAnnounced>, f => f.LeadersAnnounced.Leaders.Seats[0].Holder = Field.Of(Samples.Node(9)) },

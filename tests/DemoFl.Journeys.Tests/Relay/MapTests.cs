@@ -22,7 +22,7 @@ public sealed class MapTests(Chromium chromium) : IAsyncLifetime
     public async ValueTask InitializeAsync() =>
         _server = await Federation.StartAsync(Rules.Of(nodes: 3, rounds: 1), with: s => s with { HttpPort = 0 });
 
-    public ValueTask DisposeAsync() => _server.DisposeAsync().AsTask();
+    public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     [BrowserFact]
     public async Task Map_OfAnySize_NamesLeadersAndUnhealthyNodes()

@@ -5,7 +5,6 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using DemoFl.Institution.Tests.Alliances;
 using Microsoft.Extensions.Logging;
-using Member = DemoFl.Institution.Tests.Alliances.Member;
 
 namespace DemoFl.Institution.Tests;
 
@@ -42,7 +41,7 @@ public sealed class PeerTlsTests : FolderTests
             Farewell = TimeSpan.Zero,
         };
         var job = Rules.JobOf(Alliance.Rules(rounds: 1));
-        var observer = new Member(() => settings, job, new LogBook(LogLevel.Error));
+        var observer = new Alliances.Member(() => settings, job, new LogBook(LogLevel.Error));
         await using var institution = await Institution.StartAsync(settings, job, observer, _ => { });
         using var certificate = new OwnCertificate(peer.CertifySelf("m1", DateTimeOffset.UtcNow));
 

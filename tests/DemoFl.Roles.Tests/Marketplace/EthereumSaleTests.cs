@@ -1,7 +1,6 @@
 using System.Net;
 using DemoFl.Market;
 using MathNet.Numerics.LinearAlgebra;
-using Matrix = MathNet.Numerics.LinearAlgebra.Matrix;
 
 namespace DemoFl.Marketplace.Tests;
 

@@ -28,7 +28,7 @@ public sealed class JointTreesTests : FolderTests
         Assert.Equal(12, model.Trees.Length);
     }
 
-    public static IEnumerable<object[]> Others => new TheoryData<TableTask>(Patients.Stage, Patients.WithBounds(Patients.Days));
+    public static IEnumerable<ITheoryDataRow> Others => new TheoryData<TableTask>(Patients.Stage, Patients.WithBounds(Patients.Days));
 
     /// <summary>Multiclass and regression: the error matches that with revealed histograms, within 2 % of the baseline error.</summary>
     [Theory]

@@ -1,3 +1,4 @@
+using DemoFl.Analytics;
 using DemoFl.Consent;
 
 namespace DemoFl.Tests;

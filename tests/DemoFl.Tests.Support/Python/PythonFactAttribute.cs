@@ -17,11 +17,13 @@ internal sealed class PythonFactAttribute : FactAttribute
         }
     }
 
-    public bool NeedsLinux { get; set; }
-
-    public override string? Skip
+    public bool NeedsLinux
     {
-        get => NeedsLinux && !OperatingSystem.IsLinux() ? "Needs Linux." : base.Skip;
-        set => base.Skip = value;
+        get;
+        set
+        {
+            field = value;
+            Skip = value && !OperatingSystem.IsLinux() ? "Needs Linux." : Skip;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics;
+using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees;

@@ -102,7 +102,7 @@ internal sealed class KeptLayout : ResultLayout
 
     private static void RequireValid(ValueColumn column)
     {
-        string name = Reporting.TextTable.Printable(column.Name);
+        string name = DemoFl.Reporting.TextTable.Printable(column.Name);
         if (!FunctionCall.IsName(column.Name) || !char.IsAsciiLetter(column.Name[0]))
         {
             throw new InvalidDataException($"'{name}' cannot name a kept column. Use a letter, and then letters, digits, _ and dots.");

@@ -10,7 +10,7 @@ public sealed class EventLinesTests : IDisposable
 
     private readonly StringWriter _output = new() { NewLine = "\n" };
 
-    public static IEnumerable<object[]> Events => new TheoryData<CoordinatorEvent, string, string>
+    public static IEnumerable<ITheoryDataRow> Events => new TheoryData<CoordinatorEvent, string, string>
     {
         { new CoordinatorEvent.WaitingForNodes(1, 3), """{"event":"waitingForNodes","present":1,"needed":3}""", "1 of 3 nodes are here" },
         {

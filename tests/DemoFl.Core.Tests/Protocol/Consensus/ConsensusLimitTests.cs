@@ -50,8 +50,8 @@ public class ConsensusLimitTests
         Assert.Equal(default, institution.Machine.Ballot);
     }
 
-    public static IEnumerable<object[]> Malformed => new TheoryData<ConsensusMessage>(
-        Append(2, default, Entries(2, 1)),
+    public static IEnumerable<ITheoryDataRow> Malformed => new TheoryData<ConsensusMessage>(
+        (ConsensusMessage)Append(2, default, Entries(2, 1)),
         Append(2, At(1, 1), Entries(2, 2, 1)),
         Append(2, default, Entries(1, 3)),
         Append(2, At(1, 3), []),

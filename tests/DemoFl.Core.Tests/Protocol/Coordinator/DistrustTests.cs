@@ -62,7 +62,7 @@ public class DistrustTests
         AssertDistrusted(coordinator, Report(coordinator, reporter: Culprit, slots, d => d));
     }
 
-    public static IEnumerable<object[]> OtherTimes => new TheoryData<string, Func<RoundDigest, RoundDigest>>
+    public static IEnumerable<ITheoryDataRow> OtherTimes => new TheoryData<string, Func<RoundDigest, RoundDigest>>
     {
         { "attempt", d => d with { Attempt = d.Attempt.Next } },
         { "round", d => d with { Round = d.Round.Next } },

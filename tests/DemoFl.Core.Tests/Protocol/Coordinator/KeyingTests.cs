@@ -30,7 +30,7 @@ public class KeyingTests
         Assert.Equal([4, 1], published[1].Offer.PublicKey.ToArray());
     }
 
-    public static IEnumerable<object[]> Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
+    public static IEnumerable<ITheoryDataRow> Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "term", o => o with { Term = new Term(9) } },
         { "slot", o => o with { Slot = new Slot(1) } },

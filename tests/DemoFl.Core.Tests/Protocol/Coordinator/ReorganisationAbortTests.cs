@@ -5,7 +5,7 @@ public class ReorganisationAbortTests
 {
     private const int Lost = ReorganisationUnderTest.Lost;
 
-    public static IEnumerable<object[]> BeforeAnySum => ReorganisationTests.BeforeAnySum;
+    public static IEnumerable<ITheoryDataRow> BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
     [Theory]
     [MemberData(nameof(BeforeAnySum))]

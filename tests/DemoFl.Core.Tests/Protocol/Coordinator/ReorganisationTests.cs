@@ -3,7 +3,7 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>A leader is lost in the middle of a round and its slot is filled anew (DESIGN section 7, "A leader is lost").</summary>
 public class ReorganisationTests
 {
-    public static IEnumerable<object[]> BeforeAnySum =>
+    public static IEnumerable<ITheoryDataRow> BeforeAnySum =>
         new TheoryData<RoundStage>(
             RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing
         );
@@ -89,7 +89,7 @@ public class ReorganisationTests
         Assert.Empty(round.Agree(0));
     }
 
-    public static IEnumerable<object[]> ForeignAgreements => new TheoryData<string, int, Func<Replacement, Replacement>>
+    public static IEnumerable<ITheoryDataRow> ForeignAgreements => new TheoryData<string, int, Func<Replacement, Replacement>>
     {
         { "of another survivor", 0, a => a },
         { "of the lost leader", ReorganisationUnderTest.Lost, a => a },

@@ -3,9 +3,9 @@ namespace DemoFl.Protocol.Tests.Coordinator;
 /// <summary>What becomes of a round once a lost slot is filled: resealing, the next attempt, and what is left of the earlier one (DESIGN section 7).</summary>
 public class ResealingTests
 {
-    public static IEnumerable<object[]> BeforeAnySum => ReorganisationTests.BeforeAnySum;
+    public static IEnumerable<ITheoryDataRow> BeforeAnySum => ReorganisationTests.BeforeAnySum;
 
-    public static IEnumerable<object[]> AfterTheUploads =>
+    public static IEnumerable<ITheoryDataRow> AfterTheUploads =>
         new TheoryData<RoundStage>(RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing);
 
     [Theory]

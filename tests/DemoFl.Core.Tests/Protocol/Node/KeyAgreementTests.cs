@@ -45,7 +45,7 @@ public class KeyAgreementTests
         Assert.Empty(_node.Hear(Some.Offers(Leaders)));
     }
 
-    public static IEnumerable<object[]> Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
+    public static IEnumerable<ITheoryDataRow> Forgeries => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "run", o => o with { Run = new RunId(9) } },
         { "term", o => o with { Term = new Term(9) } },

@@ -99,7 +99,7 @@ public class LeaderReorganisationTests
         Assert.Empty(_leader.AskRelease(1));
     }
 
-    public static IEnumerable<object[]> OtherOffers => ReplacementRefusalTests.OtherOffers;
+    public static IEnumerable<ITheoryDataRow> OtherOffers => ReplacementRefusalTests.OtherOffers;
 
     [Theory]
     [MemberData(nameof(OtherOffers))]

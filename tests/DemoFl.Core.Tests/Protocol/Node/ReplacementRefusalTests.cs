@@ -12,7 +12,7 @@ public class ReplacementRefusalTests
     private static readonly LeaderSet Next = PartyUnderTest.Next;
     private readonly PartyUnderTest _party = new PartyUnderTest().Submitted();
 
-    public static IEnumerable<object[]> OtherAgreements => new TheoryData<string, Func<Replacement, Replacement>>
+    public static IEnumerable<ITheoryDataRow> OtherAgreements => new TheoryData<string, Func<Replacement, Replacement>>
     {
         { "run", r => r with { Run = new RunId(9) } },
         { "round", r => r with { Round = r.Round.Next } },
@@ -47,7 +47,7 @@ public class ReplacementRefusalTests
         AssertRefused(replaced with { Agreements = agreements }, "not every surviving leader", $"the word of {who} was enough");
     }
 
-    public static IEnumerable<object[]> OtherOffers => new TheoryData<string, Func<KeyOffer, KeyOffer>>
+    public static IEnumerable<ITheoryDataRow> OtherOffers => new TheoryData<string, Func<KeyOffer, KeyOffer>>
     {
         { "run", o => o with { Run = new RunId(9) } },
         { "term", o => o with { Term = Before.Term } },

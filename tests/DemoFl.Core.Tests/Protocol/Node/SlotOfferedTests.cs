@@ -73,7 +73,7 @@ public class SlotOfferedTests
     [Fact]
     public void SlotOffered_InARoundThatTheOwnerDeclined_IsDeclined() => AssertDeclined(Offer(Present(policy: new NodePolicy(MinKMin: 4))));
 
-    public static IEnumerable<object[]> OtherSets => new TheoryData<string, LeaderSet>
+    public static IEnumerable<ITheoryDataRow> OtherSets => new TheoryData<string, LeaderSet>
     {
         { "another's seat", Some.Replaced(Before, 1, holder: 4) },
         { "another's of the same process", Taken(holder: 4, incarnation: 0) },

@@ -126,7 +126,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
             string[] libraries = (Environment.GetEnvironmentVariable("R_LIBS") ?? "").Split(Path.PathSeparator);
             bool hasPackage = Array.Exists(libraries, library => File.Exists(Path.Combine(library, "demofl", "DESCRIPTION")));
             Skip = hasPackage
-                ? new Python.RFactAttribute("reticulate").Skip ?? new Code.SandboxFactAttribute().Skip
+                ? new Python.RFactAttribute("reticulate").Skip ?? new JobCode.Tests.SandboxFactAttribute().Skip
                 : "Needs the R package on R_LIBS: run scripts/test-deps --r, and then scripts/test.";
         }
     }

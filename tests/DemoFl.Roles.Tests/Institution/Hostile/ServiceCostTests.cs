@@ -6,7 +6,6 @@ using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
-using Member = DemoFl.Institution.Tests.Alliances.Member;
 
 namespace DemoFl.Institution.Tests.Hostile;
 
@@ -68,7 +67,7 @@ public sealed class ServiceCostTests(ITestOutputHelper output) : FolderTests
         };
         var door = new OpenDoor();
         var job = Rules.JobOf(Alliance.Rules(rounds: 1));
-        var observer = new Member(() => settings, job, new LogBook(LogLevel.Error));
+        var observer = new Alliances.Member(() => settings, job, new LogBook(LogLevel.Error));
         await using (var institution = await Institution.StartAsync(settings, job, observer, door.Configure))
         {
             using var certificate = keys[1].CertifySelf("m1", DateTimeOffset.UtcNow);

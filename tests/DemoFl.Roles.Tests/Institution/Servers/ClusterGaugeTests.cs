@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace DemoFl.Institution.Tests.Servers;
 
-[Collection(nameof(Hostile.AloneCollection))]
+[Collection(nameof(AloneCollection))]
 [Long]
 public sealed class ClusterGaugeTests
 {

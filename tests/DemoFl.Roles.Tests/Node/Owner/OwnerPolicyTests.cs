@@ -7,7 +7,7 @@ public sealed class OwnerPolicyTests
 {
     private static readonly Hash256 Key = Hash256.Of([1]);
 
-    public static IEnumerable<object[]> Settings => new TheoryData<string, OwnerPolicy, OwnerPolicy>
+    public static IEnumerable<ITheoryDataRow> Settings => new TheoryData<string, OwnerPolicy, OwnerPolicy>
     {
         { "models", new() { Models = ["cnn"] }, new() { Models = ["cnn", "softmax"] } },
         { "models", new() { Models = ["soft"] }, new() { Models = ["soft*"] } },

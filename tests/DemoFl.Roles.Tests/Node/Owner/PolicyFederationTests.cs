@@ -10,7 +10,7 @@ public sealed class PolicyFederationTests : IDisposable
 
     private readonly RecordPlace _place = new();
 
-    public static IEnumerable<object[]> AtTheDoor => new TheoryData<string, OwnerPolicy>
+    public static IEnumerable<ITheoryDataRow> AtTheDoor => new TheoryData<string, OwnerPolicy>
     {
         { "servers: the server is", new() { Servers = ["somebody"] } },
         { "runs: the run is", new() { Runs = [new RunId(1).ToString()] } },
@@ -20,7 +20,7 @@ public sealed class PolicyFederationTests : IDisposable
         { "min-k: k-min is 3", new() { MinKMin = 4 } },
     };
 
-    public static IEnumerable<object[]> InARound => new TheoryData<string, OwnerPolicy>
+    public static IEnumerable<ITheoryDataRow> InARound => new TheoryData<string, OwnerPolicy>
     {
         { "max-epochs", new() { MaxEpochs = 0 } },
         { "min-upload-deadline", new() { MinUploadDeadline = TimeSpan.FromHours(1) } },

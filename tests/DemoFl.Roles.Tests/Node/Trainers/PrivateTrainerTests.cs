@@ -1,5 +1,4 @@
 using DemoFl.Privacy;
-using NoiseTerms = DemoFl.Protocol.NoiseTerms;
 
 namespace DemoFl.Node.Tests.Trainers;
 

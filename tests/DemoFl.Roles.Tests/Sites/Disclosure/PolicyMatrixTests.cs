@@ -4,8 +4,6 @@ using DemoFl.Node;
 using DemoFl.Privacy;
 using DemoFl.Sharing.Replicated;
 using DemoFl.Tables;
-using Job = DemoFl.Relay.Job;
-using Member = DemoFl.Tests.Member;
 
 namespace DemoFl.Sites.Tests.Disclosure;
 

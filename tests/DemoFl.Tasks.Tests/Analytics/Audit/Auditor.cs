@@ -4,7 +4,6 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
 using MathNet.Numerics.LinearAlgebra;
-using Matrix = MathNet.Numerics.LinearAlgebra.Matrix;
 
 namespace DemoFl.Analytics.Tests.Audit;
 

@@ -6,7 +6,7 @@ using DemoFl.Rounds;
 namespace DemoFl.Analytics.Tests.Levels;
 
 /// <summary>The sensitivity and the intervals of statistics and histograms at level dp.</summary>
-public sealed class DpLevelTests(Xunit.Abstractions.ITestOutputHelper output) : InMemoryFolderTests
+public sealed class DpLevelTests(ITestOutputHelper output) : InMemoryFolderTests
 {
     private Hospitals Sites => field ??= new(Folder);
 

@@ -9,7 +9,7 @@ public sealed class TruthTests(ITestOutputHelper output)
 {
     internal const string Deaths = "Surv(weeks, died) ~ treated";
     internal const string BySeverity = "treated ~ severe";
-    internal const string BySite = "treated ~ severe + strata(site)";
+    internal const string WeightsBySite = "treated ~ severe + strata(site)";
     private const double Never = double.NegativeInfinity;
 
     internal static readonly Population Alike = new(-0.5, new(200), new(400), new(600));
@@ -46,7 +46,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         ["baseline risks: pooled regression"] = Linear(Risks, "treated + severe") with { MayWarn = true },
         ["mild risks: pooled regression"] = Linear(MildRisks, "treated + severe") with { MayWarn = true },
         ["baseline risks: curve, pooled weights"] = Curve(Risks, BySeverity) with { MayWarn = true },
-        ["baseline risks: curve, weights by site"] = Curve(Risks, BySite),
+        ["baseline risks: curve, weights by site"] = Curve(Risks, WeightsBySite),
         ["external controls: hazard ratio"] = new(
             External,
             Population.Question("survival", Deaths, BySeverity) with
@@ -57,7 +57,7 @@ public sealed class TruthTests(ITestOutputHelper output)
         ),
         ["baseline risks: incidence, weights by site"] = new(
             Risks,
-            Population.Question("survival", Deaths, BySite) with
+            Population.Question("survival", Deaths, WeightsBySite) with
             {
                 Competing = "transplant",
                 Times = "80",

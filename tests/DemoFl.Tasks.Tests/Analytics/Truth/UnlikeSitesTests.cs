@@ -22,7 +22,7 @@ public sealed class UnlikeSitesTests
         var table = Question("table-one", null, BySeverity) with { By = "treated", Columns = "severe" };
 
         Assert.Equal(["unbalanced-within-sites"], CodesOf(table, Prescribing));
-        Assert.Empty(CodesOf(table with { Propensity = BySite }, Prescribing));
+        Assert.Empty(CodesOf(table with { Propensity = WeightsBySite }, Prescribing));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class UnlikeSitesTests
 
     [Theory]
     [InlineData("cox", Deaths, BySeverity)]
-    [InlineData("glm", "score ~ treated", BySite)]
+    [InlineData("glm", "score ~ treated", WeightsBySite)]
     public void Weights_ASiteHasOneArm_ItDropsOutAndIsCounted(string task, string formula, string propensity)
     {
         var all = StudyEngine.Run(Question(task, formula, propensity), OneArm.Draw(1)).Result!;

@@ -83,7 +83,7 @@ internal sealed record ArgumentRules(FunctionRules[] Functions)
 
             if (rule.Objection() is { } objection)
             {
-                return $"'{Reporting.TextTable.Printable(rule.Name)}' is declared wrongly: {objection}";
+                return $"'{DemoFl.Reporting.TextTable.Printable(rule.Name)}' is declared wrongly: {objection}";
             }
         }
 
