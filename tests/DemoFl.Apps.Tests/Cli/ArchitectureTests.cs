@@ -156,7 +156,7 @@ public sealed class ArchitectureTests
 
     private static IEnumerable<string> InternalMembersUsedOf(string assembly)
     {
-        var used = Allowed.SelectMany(product => UsedBy(Assembly.Load((string)product[0])));
+        var used = Allowed.SelectMany(product => UsedBy(Assembly.Load(product.Data.Item1)));
         var internals = used.Where(member => member.Module.Assembly == Assembly.Load(assembly))
             .Where(member => member is MethodBase { IsAssembly: true } or FieldInfo { IsAssembly: true });
         return internals.Select(member => member.Name).Distinct().Order(StringComparer.Ordinal);

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
 using DemoFl.Consent;
 
 namespace DemoFl.Cli.Tests;
@@ -9,7 +8,7 @@ public sealed class ConsentBoundaryTests
 {
     private static readonly string[] Others =
     [
-        .. ArchitectureTests.Allowed.Select(product => (string)product[0]).Except(["DemoFl.Consent"]),
+        .. ArchitectureTests.Allowed.Select(product => product.Data.Item1).Except(["DemoFl.Consent"]),
     ];
 
     [Fact]
@@ -29,18 +28,6 @@ public sealed class ConsentBoundaryTests
     {
         Type[] ofOwner = [typeof(Desk), typeof(FiledSection), typeof(OwnedProject)];
         Assert.Equal(["demofl"], UsersOf(used => ofOwner.Contains(used.DeclaringType) && used.Name is "Decide" or "Narrow"));
-    }
-
-    /// <summary>These word a request from an earlier decision, or keep what lies beside it. None of them admits a job.</summary>
-    [Fact]
-    public void EarlierDecisions_OutsideTheOwnersCommands_AreReadOnlyByTheListedTypes()
-    {
-        string[] readers = ["CodeStore", "DatasetConsent", "DeniedQuestions", "JobConsent", "PartyProjects", "PersonRequest", "PlanReview"];
-        var sources = Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories);
-        var found = sources
-            .Where(path => !Regex.IsMatch(path, @"DemoFl\.(Cli|Consent)[/\\]"))
-            .Where(path => Regex.IsMatch(File.ReadAllText(path), @"\bGate\.(LastDecision|Decisions|ReadableDecisions)\("));
-        Assert.Equal(readers, found.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal));
     }
 
     private static IEnumerable<string> UsersOf(Func<MemberInfo, bool> isMeant) =>

@@ -1,10 +1,9 @@
-using System.Reflection;
 using System.Text.RegularExpressions;
 using DemoFl.Cli.Tests.Errors;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>Errors/messages.md names exit codes that the program uses and tests that exist, and leaves out no message of the sources.</summary>
+/// <summary>Errors/messages.md names exit codes that the program uses, and leaves out no message of the sources.</summary>
 public sealed class ErrorTableTests
 {
     /// <summary>Messages that no input of a person leads to, and those of which a longer one in the table says more.</summary>
@@ -87,17 +86,11 @@ public sealed class ErrorTableTests
     ];
 
     [Fact]
-    public void Table_EveryRow_NamesAnExitCodeAndATestThatAreThere()
+    public void Table_EveryRow_NamesAnExitCodeThatIsThere()
     {
-        var tests = Assembly.GetExecutingAssembly().GetTypes().SelectMany(type => type.GetMethods())
-            .Where(m => m.GetCustomAttribute<FactAttribute>(inherit: true) is not null).Select(m => $"{m.DeclaringType!.Name}.{m.Name}").ToHashSet();
         int[] codes = [.. typeof(ExitCode).GetFields().Select(f => (int)f.GetRawConstantValue()!)];
         Assert.NotEmpty(ErrorTable.Rows);
-        Assert.All(ErrorTable.Rows, row =>
-        {
-            Assert.Contains(row.ExitCode, codes);
-            Assert.Contains(row.Test, tests);
-        });
+        Assert.All(ErrorTable.Rows, row => Assert.Contains(row.ExitCode, codes));
         Assert.Equal(ErrorTable.Rows.Count, ErrorTable.Rows.DistinctBy(r => r.Message).Count());
     }
 

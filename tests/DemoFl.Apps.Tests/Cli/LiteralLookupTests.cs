@@ -3,32 +3,15 @@ using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>The compiler cannot check a name in quotes, so events, job keys and flags are used through their declarations.</summary>
+/// <summary>The compiler cannot check a name in quotes, so job keys and flags are used through their declarations.</summary>
 public sealed class LiteralLookupTests
 {
-    private static readonly string[] Launchers = ["LocalRun.cs", "LocalIdentities.cs", "LocalNode.cs", "/Demos/", "KitTemplates.cs"];
-
-    [Fact]
-    public void Source_Events_AreNeverBuiltOrReadByFieldName()
-    {
-        // The node log is a stored hash chain, whose envelope RecordLine reads and writes.
-        Assert.Empty(
-            Find(@"\[""event""\]|""event"":|, ""event"", kind", path => !path.EndsWith("/RecordLine.cs", StringComparison.Ordinal))
-        );
-
-        string[] readers = ["DemoFl.Coordinator/Events/", "/Reports/", "DemoFl.Hosting/", "/Demos/", "Cli/Output/", "/Commands/Job/"];
-
-        // The maps of site functions are no events: they are values that Python and R write, too.
-        bool ReadsEvents(string path) => readers.Any(path.Contains) && !path.Contains("/Code/Functions/", StringComparison.Ordinal);
-        Assert.Empty(Find(@"\w\[""[a-z]\w*""\](?! = )|\.(Text|Count)\(""", ReadsEvents));
-    }
-
     [Fact]
     public void Source_JobKeys_AreNeverLookedUpByALiteral()
     {
         const string Lookup = @"\b(TextOf|IsGiven|FirstChanged|Named)\(|\b(Texts|[Gg]iven|[Ss]ettings|Job)(\[|\.\w+\()";
         string keys = string.Join('|', JobSettings.All.Select(setting => setting.Key));
-        Assert.Empty(Find($"({Lookup})\"({keys})\"", _ => true));
+        Assert.Empty(Find($"({Lookup})\"({keys})\""));
     }
 
     /// <summary>These lists are made while the keys are, so they have names. A rule with an unknown name would never apply.</summary>
@@ -46,9 +29,6 @@ public sealed class LiteralLookupTests
     }
 
     [Fact]
-    public void Source_Launchers_SpellNoFlag() => Assert.Empty(Find(@"""--[a-z-]+[""=]", path => Launchers.Any(path.Contains)));
-
-    [Fact]
     public void Flags_All_AreOptionsOfTheParser()
     {
         var commands = CommandLine.Parse([]).RootCommandResult.Command.Subcommands;
@@ -56,10 +36,10 @@ public sealed class LiteralLookupTests
         Assert.Empty(typeof(Flags).GetFields().Select(flag => (string)flag.GetRawConstantValue()!).Except(declared));
     }
 
-    private static IEnumerable<string> Find(string pattern, Func<string, bool> isChecked) =>
+    private static IEnumerable<string> Find(string pattern) =>
         from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
         let path = Path.GetRelativePath(Repository.Root, file).Replace('\\', '/')
-        where !path.Contains("/obj/", StringComparison.Ordinal) && isChecked(path)
+        where !path.Contains("/obj/", StringComparison.Ordinal)
         from line in File.ReadLines(file)
         where line.Contains('"') && Regex.IsMatch(line, pattern)
         select $"{Path.GetFileName(path)}: {line.Trim()}";

@@ -10,7 +10,7 @@ public sealed class PermitArchitectureTests
 {
     private static readonly ILookup<string, string> Callers = CompiledCalls.In(
         ArchitectureTests
-            .Allowed.Select(row => Assembly.Load((string)row[0]))
+            .Allowed.Select(row => Assembly.Load(row.Data.Item1))
             .Union([typeof(Permit).Assembly])
             .SelectMany(assembly => assembly.GetTypes())
             .Where(type => type.Namespace != typeof(NodeFrame).Namespace)

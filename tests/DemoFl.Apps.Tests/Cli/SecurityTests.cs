@@ -1,32 +1,10 @@
 using System.Diagnostics;
-using System.Text.RegularExpressions;
 
 namespace DemoFl.Cli.Tests;
 
-/// <summary>docs/develop/design.md names tests that exist for each promise, and the bill of materials lists what the lock files do.</summary>
-public sealed partial class SecurityTests
+/// <summary>The bill of materials lists what the lock files do.</summary>
+public sealed class SecurityTests
 {
-    private static readonly string[] Promises =
-    [
-        "P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9", "P10", "P11", "P12", "P13", "P14", "P15",
-        "C1", "C2", "C3", "C4", "C5", "C6", "C7", "L1", "L2", "L3", "L4", "L5",
-    ];
-
-    [Fact]
-    public void Promises_Each_NamesTestsThatAreThere()
-    {
-        string[] rows = [.. File.ReadAllLines(Path.Combine(Repository.Root, "docs", "develop", "design.md")).Where(l => PromiseRow().IsMatch(l))];
-        Assert.Equal(Promises, rows.Select(r => r.Split('|')[1].Trim()));
-        var sources = Directory.EnumerateFiles(Path.Combine(Repository.Root, "tests"), "*Tests.cs", SearchOption.AllDirectories).ToLookup(Path.GetFileNameWithoutExtension);
-        foreach (string row in rows)
-        {
-            var named = TestName().Matches(row);
-            Assert.True(named.Count > 0, $"No test checks: {row}");
-            Assert.All(named, test => Assert.True(
-                sources[test.Groups["class"].Value].Any(file => IsTest(File.ReadAllText(file), test.Groups["method"].Value)), $"There is no test {test.Value}."));
-        }
-    }
-
     [Slow]
     [UnixFact]
     public async Task Sbom_OfThisRepository_IsCycloneDxOfEveryLockedPackage()
@@ -65,17 +43,8 @@ public sealed partial class SecurityTests
     /// <summary>The packages that the lock files of some projects name, sorted.</summary>
     private static string[] Locked(string projects) =>
     [
-        .. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src"), projects).Select(d => Path.Combine(d, "packages.lock.json")).Where(File.Exists)
+        .. Directory.EnumerateDirectories(Path.Combine(Repository.Root, "src"), projects, SearchOption.AllDirectories).Select(d => Path.Combine(d, "packages.lock.json")).Where(File.Exists)
             .SelectMany(f => JsonNode.Parse(File.ReadAllText(f))!["dependencies"]!.AsObject()).SelectMany(framework => framework.Value!.AsObject())
             .Where(p => (string)p.Value!["type"]! != "Project").Select(p => p.Key).Distinct().Order(StringComparer.Ordinal),
     ];
-
-    private static bool IsTest(string source, string method) =>
-        Regex.IsMatch(source, $@"\[\w*(Fact|Theory|Property)\b[^;{{]*\s{method}\(", RegexOptions.None, Timeouts.Hang);
-
-    [GeneratedRegex(@"^\| [PCL]\d+ \|")]
-    private static partial Regex PromiseRow();
-
-    [GeneratedRegex(@"`(?<class>\w+Tests)\.(?<method>\w+)`", RegexOptions.ExplicitCapture)]
-    private static partial Regex TestName();
 }

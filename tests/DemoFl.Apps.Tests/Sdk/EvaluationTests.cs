@@ -1,6 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Diagnostics;
 using Microsoft.Extensions.Hosting;
+using static DemoFl.Sdk.Tests.Sample;
 using Gate = DemoFl.Consent.Gate;
 
 namespace DemoFl.Sdk.Tests;

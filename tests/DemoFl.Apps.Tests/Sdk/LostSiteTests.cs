@@ -1,6 +1,7 @@
 using DemoFl.Identity;
 using DemoFl.Protocol;
 using Microsoft.Extensions.Hosting;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

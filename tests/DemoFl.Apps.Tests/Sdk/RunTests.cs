@@ -1,5 +1,6 @@
 using System.Data;
 using System.Globalization;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Hosting;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

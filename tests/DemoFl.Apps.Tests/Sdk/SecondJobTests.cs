@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using DemoFl.Diagnostics;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

@@ -4,6 +4,7 @@ using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Simulations;
 using DemoFl.Jobs;
 using DemoFl.Sharing;
+using static DemoFl.Sdk.Tests.Sample;
 using LocalParty = DemoFl.Hosting.Runs.LocalParty;
 
 namespace DemoFl.Sdk.Tests;

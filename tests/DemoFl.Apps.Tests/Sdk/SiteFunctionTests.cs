@@ -1,6 +1,7 @@
 using System.Globalization;
 using DemoFl.Consent;
 using DemoFl.Sdk.Tests.Examples;
+using static DemoFl.Sdk.Tests.Sample;
 using Gate = DemoFl.Consent.Gate;
 
 namespace DemoFl.Sdk.Tests;

@@ -1,4 +1,5 @@
 using TorchSharp;
+using static DemoFl.Sdk.Tests.Sample;
 using static TorchSharp.torch;
 
 namespace DemoFl.Sdk.Tests;

@@ -1,5 +1,6 @@
 using TorchSharp;
 using TorchSharp.Modules;
+using static DemoFl.Sdk.Tests.Sample;
 using static TorchSharp.torch;
 
 namespace DemoFl.Sdk.Tests;

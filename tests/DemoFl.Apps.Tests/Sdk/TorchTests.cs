@@ -1,6 +1,7 @@
 using DemoFl.Sdk.Tests.Examples;
 using TorchSharp;
 using TorchSharp.Modules;
+using static DemoFl.Sdk.Tests.Sample;
 using static TorchSharp.torch;
 
 namespace DemoFl.Sdk.Tests;

@@ -1,4 +1,5 @@
 using System.Data;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

@@ -1,4 +1,5 @@
 using DemoFl.Diagnostics;
+using static DemoFl.Sdk.Tests.Sample;
 
 namespace DemoFl.Sdk.Tests;
 

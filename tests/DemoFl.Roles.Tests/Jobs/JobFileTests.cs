@@ -182,7 +182,7 @@ public sealed class JobFileTests : FolderTests
                 .All.Except([.. CohortKeys.Settings, .. TaskRegistry.Queries.SelectMany(t => t.Settings)])
                 .Select(s => s.Key)
                 .Order(StringComparer.Ordinal),
-            Ranges.Select(r => (string)r[0]).Order(StringComparer.Ordinal)
+            Ranges.Select(r => r.Data.Item1).Order(StringComparer.Ordinal)
         );
 
     [Theory]

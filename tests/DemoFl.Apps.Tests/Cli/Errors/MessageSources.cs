@@ -14,8 +14,8 @@ internal static partial class MessageSources
     /// <summary>Each message with where it stands, its placeholders replaced by NUL.</summary>
     public static IEnumerable<(string Place, string Message)> All() =>
         from project in Projects
-        from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, "src", project), "*.cs", SearchOption.AllDirectories)
-        where Path.GetRelativePath(Path.Combine(Repository.Root, "src", project), file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
+        from file in Directory.EnumerateFiles(SourceProjects.FolderOf(project), "*.cs", SearchOption.AllDirectories)
+        where Path.GetRelativePath(SourceProjects.FolderOf(project), file).Split(Path.DirectorySeparatorChar)[0] is not ("bin" or "obj")
         let text = File.ReadAllText(file)
         from Match call in Refusal().Matches(text)
         let message = Literals(text, call.Index + call.Length)

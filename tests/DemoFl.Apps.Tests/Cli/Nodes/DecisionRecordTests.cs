@@ -39,7 +39,7 @@ public sealed class DecisionRecordTests : FolderTests
         var shown = Submit();
         Directory.CreateDirectory(Path.Combine(shown.Place.Folder, "01.json.tmp"));
 
-        Assert.True(Refusals.IsExpected(Record.Exception(() => shown.Deny("Too few patients."))));
+        Assert.True(Refusals.IsExpected(Assert.ThrowsAny<Exception>(() => shown.Deny("Too few patients."))));
 
         Assert.Equal(RequestState.Pending, shown.Place.Approvals.StateOf("01"));
         Assert.Empty(Directory.GetFiles(Decisions));

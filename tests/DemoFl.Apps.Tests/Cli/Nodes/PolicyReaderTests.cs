@@ -44,7 +44,7 @@ public sealed class PolicyReaderTests : FolderTests
 
     [Fact]
     public void Ranges_OfThisTest_CoverEveryKey() =>
-        Assert.Equal(PolicySettings.All.Select(s => s.Key).Order(StringComparer.Ordinal), Ranges.Select(r => (string)r[0]).Order(StringComparer.Ordinal));
+        Assert.Equal(PolicySettings.All.Select(s => s.Key).Order(StringComparer.Ordinal), Ranges.Select(r => r.Data.Item1).Order(StringComparer.Ordinal));
 
     [Theory]
     [MemberData(nameof(Ranges))]

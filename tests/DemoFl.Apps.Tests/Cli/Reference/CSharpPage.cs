@@ -24,9 +24,8 @@ internal static class CSharpPage
 
     public static HashSet<Type> PublicTypes { get; } =
     [
-        .. Directory
-            .EnumerateDirectories(Path.Combine(Repository.Root, "src"), "DemoFl.*")
-            .Select(folder => Path.GetFileName(folder))
+        .. SourceProjects
+            .Folders.Select(folder => Path.GetFileName(folder))
             .Where(name => File.Exists(Path.Combine(AppContext.BaseDirectory, $"{name}.dll")))
             .SelectMany(name => Assembly.Load(name).GetExportedTypes()),
     ];

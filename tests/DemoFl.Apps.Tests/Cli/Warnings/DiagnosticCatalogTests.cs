@@ -73,5 +73,5 @@ public sealed class DiagnosticCatalogTests
     private static IEnumerable<string> Sources() =>
         Directory
             .EnumerateFiles(Root, "*.cs", SearchOption.AllDirectories)
-            .Where(path => Path.GetRelativePath(Root, path).Split(Path.DirectorySeparatorChar) is not [_, "bin" or "obj", ..]);
+            .Where(path => Path.GetRelativePath(Root, path).Split(Path.DirectorySeparatorChar) is not [_, _, "bin" or "obj", ..]);
 }

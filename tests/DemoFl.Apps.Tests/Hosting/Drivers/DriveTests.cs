@@ -230,7 +230,7 @@ public sealed class DriveTests : FolderTests
 
     [Fact]
     public Task Plan_JobOfFunctions_PointsToTheDrivers() =>
-        Commands.PlanCommand.Create().RefusesAsync(["--set=task=functions", "--up=1Mbit/s"], ExitCode.Usage, "`demofl job call`");
+        PlanCommand.Create().RefusesAsync(["--set=task=functions", "--up=1Mbit/s"], ExitCode.Usage, "`demofl job call`");
 
     [PythonFact("grpc", "numpy")]
     public async Task Open_CodeWithAMistake_SendsNothing()

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
 using DemoFl.Cli;
+using DemoFl.Cli.Commands.Drive;
 using DemoFl.Diagnostics;
 using DemoFl.Rounds.Functions;
 
@@ -25,7 +26,7 @@ internal sealed class RunningDriver : IAsyncDisposable
     public CallValue Reply => ValueReader.ReadFile(_exchange["reply"], long.MaxValue)!;
 
     /// <summary>The reply as <c>demofl job call</c> prints it.</summary>
-    public string ReplyJson => Commands.Drive.CallJson.TextOf(Reply);
+    public string ReplyJson => CallJson.TextOf(Reply);
 
     public void Send(string line) => _input.Add(line);
 

@@ -1,6 +1,7 @@
 using DemoFl.Cli;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Tests;
+using DemoFl.Cli.Tests.Errors;
 
 namespace DemoFl.Hosting.Tests.Kits;
 
@@ -32,7 +33,7 @@ public abstract class ConfiguredTests : FolderTests
     {
         var before = Snapshot();
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync(args);
-        Errors.ErrorTable.AssertSays(message, exitCode, error);
+        ErrorTable.AssertSays(message, exitCode, error);
         Assert.Equal(before, Snapshot());
 
         string[] Snapshot() => [.. Folder.Files.Select(file => $"{file} {File.ReadAllText(Folder[file])}")];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Tests;
+using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting;
 using DemoFl.Rounds.Functions;
 using Microsoft.Extensions.Time.Testing;
@@ -184,7 +185,7 @@ public sealed class CallAccountTests : FolderTests
         await round.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
         result.SetException(new CallFaultException(CallFault.TooManyRows, "it has failed"));
-        await Nodes.StandingFederation.PollAsync(() => !running.IsBusy);
+        await StandingFederation.PollAsync(() => !running.IsBusy);
 
         await Assert.ThrowsAsync<CallFaultException>(Repeat);
         Assert.Equal(3, NumberIn(await Repeat()));

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.JobCode.Tests;
@@ -130,7 +131,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         bool isTold = false;
         consortium.Absent = "south";
         var code = consortium.RunAsync(JobKind.Code, Three, request => !(isTold = TellsOfRows(request)));
-        await Nodes.StandingFederation.PollAsync(() => consortium.IsAsked);
+        await StandingFederation.PollAsync(() => consortium.IsAsked);
 
         consortium.ChangeRows(1);
         Assert.True(await consortium.RunAsync(JobKind.Question, Three, _ => true));

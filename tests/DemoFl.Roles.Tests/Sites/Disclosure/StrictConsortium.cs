@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands;
+using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Hosting;
 using DemoFl.Hosting.Nodes;
@@ -118,7 +119,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         var job = await Client.SubmitAsync(ValuesOf(kind, keys), "pair");
         var ending = kind == JobKind.Functions ? CallAsync(job.Number) : FollowAsync(job.Number);
         bool isDeclined = false;
-        await Nodes.StandingFederation.PollAsync(() =>
+        await StandingFederation.PollAsync(() =>
         {
             bool hasEnded = ending.IsCompleted;
             isDeclined = !Decide(approves);
@@ -169,7 +170,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         };
         _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
         _nodes.AddRange(Four.Split(',').Select(name => Task.Run(() => RunNodeAsync(name, Trust(), code))));
-        await Nodes.OnlineNodes.AwaitAsync(_server, _nodes);
+        await OnlineNodes.AwaitAsync(_server, _nodes);
 
         ITrustPolicy Trust() => hasRoster ? new RosterTrust(roster) : new FirstUseTrust();
     }

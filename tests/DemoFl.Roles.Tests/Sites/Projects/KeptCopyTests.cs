@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Rounds.Functions;
 
@@ -133,7 +134,7 @@ public sealed class KeptCopyTests
     private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)
     {
         var result = service.ResultAsync(job);
-        await Nodes.StandingFederation.PollAsync(() =>
+        await StandingFederation.PollAsync(() =>
         {
             Array.ForEach(service.Pending, request => request.Approve());
             return result.IsCompleted;

@@ -1,4 +1,5 @@
 using System.Net;
+using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting;
 using DemoFl.Jobs;
 using DemoFl.Relay.Access;
@@ -67,7 +68,7 @@ public sealed class ProjectReaderTests
         var administrator = await service.AddUserAsync("root", "administrator");
         await service.ProposeAsync("analysts=admin,ada");
         uint number = await service.SubmitAsync(Question);
-        await Nodes.StandingFederation.PollAsync(() => service.Pending.Length == service.Sites.Length);
+        await StandingFederation.PollAsync(() => service.Pending.Length == service.Sites.Length);
         await service.StewardAsync("north", "--set", "analysts=admin");
         Array.ForEach(service.Pending, request => request.Approve());
 

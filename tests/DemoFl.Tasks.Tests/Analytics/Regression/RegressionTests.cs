@@ -18,7 +18,7 @@ public sealed class RegressionTests : InMemoryFolderTests
     /// Results of statsmodels 0.13.5, printed by <c>known_answers.py</c>: coefficients, standard errors; deviance, null deviance, AIC,
     /// dispersion.
     /// </summary>
-    public static IEnumerable<object[]> KnownAnswers =>
+    public static IEnumerable<ITheoryDataRow> KnownAnswers =>
         new TheoryData<string, RegressionFamily, double[], double[], double[]>
         {
             {

@@ -1,5 +1,6 @@
 using DemoFl.Jobs;
 using DemoFl.Protocol;
+using DemoFl.Rounds.Reporting;
 
 namespace DemoFl.Analytics.Tests.Studies;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Analytics.Tests.Levels;

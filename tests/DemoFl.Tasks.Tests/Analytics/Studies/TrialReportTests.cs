@@ -67,7 +67,7 @@ public sealed partial class TrialReportTests
         double[][][] sites = TruthTests.Alike.Draw(1);
         var arms = sites.SelectMany(rows => rows).ToLookup(row => row[1]);
         arms[0].Skip(controlsWithValues).ToList().ForEach(row => row[^1] = double.NaN);
-        var question = Population.Question("table-one", null, TruthTests.BySite) with { By = "treated", Columns = "score" };
+        var question = Population.Question("table-one", null, TruthTests.WeightsBySite) with { By = "treated", Columns = "score" };
 
         var result = StudyEngine.Run(question, sites).Result!;
 
