@@ -21,7 +21,6 @@ from release_checks import (
 CHECKOUT = Path(__file__).resolve().parents[2]
 KUBERNETES_SCHEMAS = Path("tests/DemoFl.Journeys.Tests/Cli/Deployment/Node/node_modules")
 COMPATIBILITY_CHECK = CHECKOUT.parent / "shared" / "compat" / "check"
-COMPARISON = CHECKOUT / "scripts" / "compare"
 RUNTIMES = ["linux-x64", "linux-arm64", "osx-arm64", "win-x64"]
 
 # The first keeps the build's folder out of the symbols, and the second refuses a package that differs from the lock files.
@@ -147,17 +146,6 @@ def run_slow_checks(source: Path, built: Path) -> None:
         run_check([COMPATIBILITY_CHECK, "--all"], source, {"COMPAT_PROGRAM": str(program), "COMPAT_CACHE": str(earlier_releases)})
 
 
-def compare_with_last_release(built: Path, commit: str, accepted: list[str]) -> None:
-    """In the checkout, whose artifacts keep the last release's build."""
-    if sys.platform != "linux":
-        print("release: time and memory are not compared with the last release, because that needs Linux.", flush=True)
-        return
-    with step("time and memory beside the last release"):
-        program = program_in(built, try_install.native_runtime())
-        options = [f"--candidate={commit}", f"--candidate-program={program}", *(f"--accept-loss={suite}" for suite in accepted)]
-        run_check([COMPARISON, *options], CHECKOUT, {})
-
-
 @contextmanager
 def keeping_if_refused(release: Path, out: Path) -> Iterator[None]:
     """Keeps the files of a failed release for inspection, because building them takes long."""
@@ -179,12 +167,6 @@ def require_tools(runtimes: list[str]) -> None:
         raise Refusal(f"The installs are tried on this machine, so --runtime needs {try_install.native_runtime()}, too.")
 
 
-def require_suites(names: list[str]) -> None:
-    """A misspelt name would otherwise be refused only after the builds."""
-    if names and subprocess.run([COMPARISON, "--only", *names, "--help"], stdout=subprocess.DEVNULL).returncode != 0:
-        raise Refusal("--accept-loss needs a suite of scripts/compare; see its output above.")
-
-
 def make_release(options: argparse.Namespace) -> None:
     require_clean(CHECKOUT)
     require_shipped_api(CHECKOUT)
@@ -200,7 +182,6 @@ def make_release(options: argparse.Namespace) -> None:
         raise Refusal(f"{out} exists, and a release replaces nothing. Remove it, or give another --out.")
     runtimes = list(dict.fromkeys(options.runtime or RUNTIMES))
     require_tools(runtimes)
-    require_suites(options.accept_loss)
     out.parent.mkdir(parents=True, exist_ok=True)
 
     # A clone has no ignored file or earlier build, which could get into a package.
@@ -217,7 +198,6 @@ def make_release(options: argparse.Namespace) -> None:
             with step("R CMD check, with the R package's tests"):
                 check_r_package(release, program_in(built, try_install.native_runtime()))
             run_slow_checks(source, built)
-            compare_with_last_release(built, commit, options.accept_loss)
         shutil.move(release, out)
 
     for path in sorted(out.rglob("*")):
@@ -231,8 +211,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="scripts/release", description=__doc__)
     parser.add_argument("--out", type=Path, help="a new folder for the release (default: artifacts/demofl-VERSION)")
     parser.add_argument("--runtime", action="append", choices=RUNTIMES, help="build only for this platform; can be repeated")
-    parser.add_argument(
-        "--accept-loss", action="append", default=[], metavar="SUITE", help="a suite of scripts/compare that may lose; can be repeated")
     parser.add_argument("--check", action="store_true", help="only check the commit, and build nothing")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)

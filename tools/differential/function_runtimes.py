@@ -1,4 +1,4 @@
-"""Site functions and training code in each kind of runtime: their results, their isolation, their faults and their cost."""
+"""Site functions and training code in each kind of runtime: their results, their isolation and their faults."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import json
 import math
 import os
 import socket
-import statistics
 import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -215,19 +214,3 @@ def doctor(sites: RuntimeSites) -> None:
     for name in [*sites.names, "both"]:
         checked = subprocess.run([*command(), "doctor", f"--config={name}.yaml"], capture_output=True, text=True)
         assert "runs a function in" in checked.stdout and "cannot enforce" not in checked.stderr, checked.stdout + checked.stderr
-
-
-def runtime_times() -> None:
-    """Three sites use one kind of runtime at a time. The first call includes their start."""
-    with RuntimeSites() as sites:
-        del sites.names[3:]
-        sites.start_all(offers_all=True)
-        for kind in sites.runtimes:
-            with sites.open_approved(runtime=kind) as job:
-                wait_for(lambda: sites.status()["leaders"], "the election")
-                seconds = []
-                for size in range(1, 43):
-                    began = time.monotonic()
-                    job.call("noise", {"size": size}, returns=np.zeros(size))
-                    seconds.append(time.monotonic() - began)
-            print(f"  {kind}: the first call takes {seconds[0]:.1f} s, and a later one {statistics.median(seconds[2:]) * 1000:.0f} ms")

@@ -11,16 +11,15 @@ import traceback
 
 from function_canary import canary
 from function_chaos import chaos
-from function_costs import large, link, many
+from function_costs import large
 from function_queue import failover, queue
-from function_runtimes import runtime_times
 from harness.waiting import PATIENCE_SECONDS
 from row_canary import row_canary
 
 SECONDS = 5 * PATIENCE_SECONDS
 SCENARIOS = {
     "chaos": chaos, "cluster-chaos": functools.partial(chaos, servers=3), "queue": queue, "failover": failover, "canary": canary,
-    "row-canary": row_canary, "link": link, "many": many, "large": large, "runtimes": runtime_times,
+    "row-canary": row_canary, "large": large,
 }
 
 
@@ -46,8 +45,8 @@ def holds(name):
 
 def main():
     parser = argparse.ArgumentParser(prog="scripts/differential function-service", description="Runs site functions on real processes.")
-    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=f"{', '.join(SCENARIOS)}; all but the last by default")
-    names = parser.parse_args().scenarios or list(SCENARIOS)[:-1]
+    parser.add_argument("scenarios", nargs="*", metavar="SCENARIO", help=f"{', '.join(SCENARIOS)}; all by default")
+    names = parser.parse_args().scenarios or list(SCENARIOS)
     if unknown := set(names) - set(SCENARIOS):
         parser.error(f"there is no scenario {', '.join(sorted(unknown))}")
     signal.signal(signal.SIGALRM, give_up)

@@ -88,13 +88,12 @@ class RuntimeSites(Hospitals):
         slurm = {"folder": str(self.folder / "shared"), "partition": "study", "time": "1h", "cpus": 1, "idle": f"{IDLE_SECONDS}s"}
         self.runtimes["slurm"] = {**self.runtimes["bubblewrap"], "slurm": slurm}
 
-    def start_all(self, offers_all: bool = False) -> None:
-        """With ``offers_all``, each site also offers every kind under its own name."""
+    def start_all(self) -> None:
         self.start_server()
         for site, name in enumerate(self.names):
             np.savetxt(f"{name}.csv", rows_of(site), delimiter=",", header="site,age,dose,died", comments="", fmt="%.17g")
             common = {"folders": [str(self.gates)], "memory": "700M", "processes": 200, "scratch": "100M"}
-            offered = {"study": self.runtimes[name], **(self.runtimes if offers_all else {})}
+            offered = {"study": self.runtimes[name]}
             runtimes = {key: {**runtime, **common} for key, runtime in offered.items()}
             Path(f"{name}.yaml").write_text(json.dumps({"name": name, "keys": name, "data": f"{name}.csv", "runtimes": runtimes}))
             self.start_node(name, f"--config={name}.yaml")

@@ -2,7 +2,6 @@
 
 import argparse
 import json
-import os
 import re
 import subprocess
 import sys
@@ -31,17 +30,6 @@ CASES = {
     "nhefs": ("nhefs", {"task": "regression", "formula": "wt82_71 ~ qsmk", "propensity": QUITTING}),
 }
 
-GROWING = {
-    "strata": {"task": "regression", "family": "binomial", "formula": "died ~ arm + age + strata(site)", "independent-rows": "true"},
-    "linear random intercept": {"task": "regression", "formula": "pain ~ arm + age + (1 | patient)"},
-    "logistic random intercept": {"task": "regression", "family": "binomial", "formula": "died ~ arm + age + (1 | patient)"},
-    "Cox with every option": {
-        "task": "cox", "ph-test": "log",
-        "formula": "Surv(start, days, died) ~ arm + ns(age, [35, 60, 85]) + strata(sex) + cluster(patient)"},
-    "weighted curves": {
-        "task": "survival", "formula": "Surv(days, died) ~ factor(arm)", "propensity": "arm ~ age + sex", "independent-rows": "true"},
-}
-MAX_GROWTH = 12
 
 
 def deal(rows, folder):
@@ -91,49 +79,16 @@ def compare(host, folder, nhefs):
                 yield f"{case}: {path} {', '.join(f'{value:.6g}' for value in result[path])}; {used:.2g} of the tolerance", used <= 1
 
 
-def synthetic(size):
-    """Three sites with so many rows each, and four rows for a patient."""
-    random = np.random.default_rng(size)
-    patient = np.arange(3 * size) // 4
-    arm = random.integers(0, 2, 3 * size)
-    age = random.integers(30, 90, 3 * size)
-    own = random.normal(size=len(patient))[patient]
-    risk = own + 0.02 * (age - 60) - 0.4 * arm
-    days = random.integers(1, 1000, 3 * size)
-    return pd.DataFrame({
-        "owner": patient % 3, "patient": patient, "arm": arm, "age": age, "sex": random.choice(["f", "m"], 3 * size).astype(object),
-        "pain": random.normal(risk).round(3), "died": (random.logistic(risk) > 0).astype(int), "days": days, "start": days // 3})
-
-
-def grow(host, folder, size):
-    """Measures the one process that has the server and all nodes. A first pass compiles the code, so start-up hides no growth."""
-    def seconds():
-        return sum(map(int, Path(f"/proc/{host.pid}/stat").read_text().rsplit(")")[-1].split()[11:13])) / os.sysconf("SC_CLK_TCK")
-
-    costs = []
-    for i, rows in enumerate((size, size, 10 * size)):
-        ask = deal(synthetic(rows), folder / f"size-{i}")
-        cost = {}
-        for name, keys in GROWING.items():
-            before = seconds()
-            ask(host, name, keys)
-            cost[f"{name}, CPU-seconds"] = seconds() - before
-        costs.append({**cost, "peak memory, MB": int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{host.pid}/status").read_text())[1]) / 1000})
-    for name, large in costs[2].items():
-        yield f"{name}: {costs[1][name]:.1f} and {large:.1f}, {large / costs[1][name]:.1f} times", large <= MAX_GROWTH * costs[1][name]
-
-
 def main():
     parser = argparse.ArgumentParser(prog="scripts/differential site-effects", description=__doc__.split(":")[0] + ".")
     parser.add_argument("--host", required=True, help="DemoFl.CommandHost.dll, which the script supplies")
     parser.add_argument("--nhefs", metavar="FILE", help="R's causaldata::nhefs_complete as CSV, for the case of propensity weights")
-    parser.add_argument("--growth", type=int, metavar="ROWS", help="instead, time ROWS synthetic rows a site and ten times as many (Linux)")
     options = parser.parse_args()
-    if not (options.growth or has_r("lme4")):
+    if not has_r("lme4"):
         parser.error("this needs Rscript with survival, sandwich and lme4; run scripts/test-deps --r-mixed")
     has_failed = False
     with tempfile.TemporaryDirectory(prefix="demofl-") as folder, CommandHost(options.host) as host:
-        for line, holds in grow(host, Path(folder), options.growth) if options.growth else compare(host, Path(folder), options.nhefs):
+        for line, holds in compare(host, Path(folder), options.nhefs):
             print(f"{'holds ' if holds else 'FAILS '} {line}", flush=True)
             has_failed |= not holds
     return int(has_failed)

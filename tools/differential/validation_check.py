@@ -3,11 +3,9 @@
 import argparse
 import json
 import os
-import shlex
 import subprocess
 import sys
 import tempfile
-import time
 from pathlib import Path
 
 import numpy as np
@@ -19,10 +17,6 @@ from harness.command_host import CommandHost
 
 COX = "Surv(days, failed) ~ scale(age) + meno + size + log(nodes) + log1p(pgr) + hormon"
 CHURN = "Churn ~ Contract + InternetService + PaymentMethod + PaperlessBilling + log1p(tenure) + MonthlyCharges"
-SCALED = {
-    "cross-validated Cox model": {"formula": "Surv(days, died) ~ arm + age + marker"},
-    "published score": {"score": "0.02 * age - 0.4 * arm + marker / 1000 - 1", "score-type": "link", "outcome": "died"},
-}
 
 
 class Check:
@@ -113,46 +107,10 @@ def _delong(outcome, score):
     return np.sqrt(pairs.mean(1).var(ddof=1) / pairs.shape[0] + pairs.mean(0).var(ddof=1) / pairs.shape[1])
 
 
-def scaling(check, rows):
-    """Real processes, from their start to their exit. The memory is that of the largest one."""
-    print(f"Three sites with {10 * rows:,} rows each, beside {rows:,}:")
-    schema = check.folder / "scaled.json"
-    schema.write_text(json.dumps({"fields": [
-        *({"name": name, "type": "number"} for name in ["days", "arm", "age", "marker"]), {"name": "died", "type": "boolean"}]}))
-    parties = {size: [f"--party=site-{i}={_patients(check.folder, size, i)}" for i in range(3)] for size in (rows, 10 * rows)}
-    for name, keys in SCALED.items():
-        costs = []
-        for size, sites in parties.items():
-            sets = [f"--set={key}={value}" for key, value in {"task": "validate", "level": "audited", "schema": schema, **keys}.items()]
-            folder = check.folder / f"{name} {size}"
-            start = time.monotonic()
-            command = [*shlex.split(check.host.program), "run", f"--folder={folder}", *sites, *sets]
-            run = subprocess.Popen(command, stdout=subprocess.DEVNULL)
-            _, status, usage = os.wait4(run.pid, 0)
-            if status:
-                raise RuntimeError(f"the {name} failed")
-            costs.append(np.array([time.monotonic() - start, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024]))
-        ratios = costs[1] / costs[0]
-        check.misses += (ratios > 12).any()
-        figures = [f"{cost:.0f} {unit} ({ratio:.1f} times)" for cost, unit, ratio in zip(costs[1], ["s", "CPU s", "MB"], ratios)]
-        print(f"  {name}: {', '.join(figures)}; the limit is 12 times", flush=True)
-
-
-def _patients(folder, rows, site):
-    random = np.random.default_rng([rows, site])
-    path = folder / f"patients-{rows}-{site}.csv"
-    table = pd.DataFrame({key: random.integers(*span, rows) for key, span in [("arm", (0, 2)), ("age", (30, 90)), ("marker", (1, 500))]})
-    death = random.exponential(5000 / np.exp(0.02 * table.age - 0.4 * table.arm)).astype(int)
-    follow_up = random.integers(1, 3000, rows)
-    table.assign(days=np.minimum(death, follow_up), died=death < follow_up).to_csv(path, index=False)
-    return path
-
-
 def main(arguments=None):
     parser = argparse.ArgumentParser(prog="scripts/differential validation", description=__doc__.partition(":")[0] + ".")
     parser.add_argument("--host", required=True, help="DemoFl.CommandHost.dll, which the script supplies")
     parser.add_argument("--churn", type=Path, metavar="FOLDER", help="IBM's Telco churn data as operator-* tables and a test.csv")
-    parser.add_argument("--rows", type=int, help="also compare the time and memory for ten times this many rows at each site")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the tables, schemas and runs in this new folder")
     options = parser.parse_args(arguments)
     with tempfile.TemporaryDirectory(prefix="demofl-") as temporary, CommandHost(options.host) as host:
@@ -161,8 +119,6 @@ def main(arguments=None):
         breast_cancer(check)
         if options.churn:
             churn(check, options.churn)
-        if options.rows:
-            scaling(check, options.rows)
     return int(check.misses > 0)
 
 

@@ -1,4 +1,4 @@
-"""Measures the CPU time of ``demofl.simulate`` against a plain loop. ``scripts/bench-experiments`` builds the program and calls it.
+"""Measures the CPU time of ``demofl.simulate`` against a plain loop.
 
 Each measurement has a process of its own. It lasts from making the model and the trainers to the result, and counts the CPU seconds of all
 processes. Imports and the reading of the data are left out. The sides take turns, and each ratio is the median over those pairs.
@@ -21,7 +21,6 @@ from pathlib import Path
 from typing import Any, Callable, Dict, List
 
 import cases
-import flower_client
 import torch
 
 import demofl
@@ -32,8 +31,8 @@ CALLS: Dict[str, Callable[..., demofl.Result]] = {
     "together": demofl.simulate,
     "run": demofl.run,
 }
-SIDES = [*CALLS, "client", "app", "flower"]
-"""The side ``client`` simulates a case as Flower's ``NumPyClient``, and ``app`` as a ``ClientApp``, which needs ``flwr``.
+SIDES = [*CALLS, "app", "flower"]
+"""The side ``app`` simulates a case as Flower's ``ClientApp``, which needs ``flwr``.
 The side ``flower`` gives that app to Flower's own simulation, which also needs Ray."""
 
 OTHER_CASES = ["scikit", "trees"]
@@ -45,8 +44,6 @@ def player_of(case: Any, side: str) -> Callable[[Any, Path], Any]:
         return case.plain
     if side in CALLS:
         return functools.partial(case.federated, CALLS[side])
-    if side == "client":
-        return functools.partial(flower_client.under_demofl, case)
     os.environ["RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER"] = "0"  # otherwise Ray replaces a loopback address, also on Linux
     app = importlib.import_module("flower_app")
     app.kept_parts(case)
@@ -90,7 +87,7 @@ def compare(name: str, sides: List[str], pairs: int) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/bench experiments", description=__doc__)
     names = [*cases.CASES, *OTHER_CASES]
     parser.add_argument("cases", nargs="*", default=["A", "B", "C"], help=f"some of {', '.join(names)}; by default A, B and C")
     parser.add_argument("--sides", nargs="+", choices=SIDES, default=["alone", "together"])

@@ -16,22 +16,17 @@ from catalogue import METHODS, missing_packages
 from harness.waiting import Violation
 from trial import HEADER, Failure, Trial
 
-SCAN_SPEED = "scan-speed"
-
 
 def parse() -> argparse.Namespace:
-    names = [*METHODS, SCAN_SPEED]
+    names = list(METHODS)
     parser = argparse.ArgumentParser("scripts/methods", description=__doc__)
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"any of {', '.join(names)}; default: all but the last")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"any of {', '.join(names)}; default: all")
     parser.add_argument("--service", action="store_true", help="use a server, and a node for each site whose owner approves the job")
-    parser.add_argument("--variants", type=int, default=100_000, help=f"the size of {SCAN_SPEED}; default: %(default)s")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the data, results, pictures and logs in this new folder")
     parser.add_argument("--requirements", action="store_true", help="only name the packages that are missing")
     options = parser.parse_args()
     if unknown := set(options.names) - set(names):
         parser.error(f"there is no method {min(unknown)}. Choose from {', '.join(names)}.")
-    if options.variants < 500:
-        parser.error("--variants must be at least 500, because that many are compared with glm.")
     if options.keep is not None and options.keep.exists():
         parser.error(f"{options.keep} exists. Name a new folder.")
     options.names = list(dict.fromkeys(options.names or METHODS))
@@ -40,9 +35,6 @@ def parse() -> argparse.Namespace:
 
 def run(name: str, folder: Path, options: argparse.Namespace) -> str:
     """The method's row of the table."""
-    if name == SCAN_SPEED:
-        import scan_speed  # needs NumPy, which --requirements may yet have to name
-        return scan_speed.measure(Trial(METHODS["genome-scan"], folder, options.service), options.variants)
     trial = Trial(METHODS[name], folder, options.service)
     trial.step("data")
     cost = trial.drive()
@@ -53,7 +45,7 @@ def main() -> int:
     # A terminated run ends its server and nodes too.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     options = parse()
-    if missing := missing_packages([METHODS.get(name, METHODS["genome-scan"]) for name in options.names], options.service):
+    if missing := missing_packages([METHODS[name] for name in options.names], options.service):
         print(f"Packages are missing. On Debian, run: apt-get install --no-install-recommends {' '.join(missing)}", file=sys.stderr)
         return 2
     if options.requirements:

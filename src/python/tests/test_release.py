@@ -227,13 +227,3 @@ def test_a_failed_slow_check_refuses_the_release(tmp_path, monkeypatch, failing)
 
     with pytest.raises(release_checks.Refusal, match=f"{failing} --.* failed"):
         release.run_slow_checks(tmp_path, tmp_path / "built")
-
-
-@pytest.mark.skipif(sys.platform != "linux", reason="the comparison needs Linux")
-def test_the_comparison_gets_the_released_program_and_a_loss_refuses_the_release(tmp_path, monkeypatch, capfd):
-    monkeypatch.setattr(release, "COMPARISON", script(tmp_path / "compare", 'echo "compare $*"; exit 1'))
-    program = tmp_path / try_install.native_runtime() / "demofl"
-
-    with pytest.raises(release_checks.Refusal, match="compare --.* failed"):
-        release.compare_with_last_release(tmp_path, "abc", ["cox"])
-    assert f"compare --candidate=abc --candidate-program={program} --accept-loss=cox\n" in capfd.readouterr().out

@@ -1,5 +1,4 @@
 using DemoFl.Measurements.Figures.Accuracy;
-using DemoFl.Measurements.Figures.Elections;
 using DemoFl.Measurements.Figures.KeySetup;
 using DemoFl.Measurements.Figures.OneRound;
 using DemoFl.Measurements.Statistics;
@@ -42,24 +41,6 @@ public class EvidenceTests
 
         Assert.InRange(PairwiseExperiment.Exponent(points, p => p.SetUpMs), 0.8, 1.2);
         Assert.InRange(PairwiseExperiment.Exponent(points, p => p.PairwiseSetUpMs), 1.8, 2.2);
-    }
-
-    /// <summary>Institutions miss a coordinator after one election timeout, and stand within the next; who votes and what is agreed on does not depend on the machine.</summary>
-    [Fact]
-    public void Elections_OfAnyNumber_TakeTwoTimeoutsAndTheMessagesThatTheirNumberSays()
-    {
-        var record = Workshops.CheckedIn.Load<ElectionRecord>("elections")!;
-        double timeout = record.HeartbeatMs * record.MissedBeats / 1000.0;
-
-        Assert.All(record.Points, p =>
-        {
-            Assert.InRange(Quantile.Median(p.Death.Coordinator), 0, 2 * timeout);
-            Assert.Equal(p.Institutions, MedianOf(p, ElectionWord.Vote));
-            Assert.Equal(2 * p.Institutions, MedianOf(p, ElectionWord.Notice));
-            Assert.Equal(4 * (p.Institutions - 1), MedianOf(p, ElectionWord.Agreement));
-        });
-
-        static double MedianOf(ElectionPoint point, ElectionWord word) => Quantile.Median(point.Words[word].Messages.Select(m => (double)m));
     }
 
     [Fact]

@@ -1,91 +1,30 @@
 using System.CommandLine;
-using DemoFl.Measurements.Bench.Keys;
 using DemoFl.Measurements.Bench.LargeModels;
-using DemoFl.Measurements.Bench.Latency;
-using DemoFl.Measurements.Bench.Learner;
 using DemoFl.Measurements.Bench.Ledgers;
-using DemoFl.Measurements.Bench.Market;
 using DemoFl.Measurements.Bench.Privacy;
-using DemoFl.Measurements.Bench.Relaying;
-using DemoFl.Measurements.Bench.Rounds;
-using DemoFl.Measurements.Bench.Scale;
 using DemoFl.Measurements.Bench.Servers;
-using DemoFl.Measurements.Bench.Sharing;
-using DemoFl.Measurements.Bench.Start;
-using DemoFl.Measurements.Bench.Streams;
 using DemoFl.Measurements.Bench.Tables;
 using DemoFl.Measurements.Bench.Trees;
 
 namespace DemoFl.Measurements.Bench;
 
-/// <summary><c>scripts/bench</c>.</summary>
+/// <summary><c>scripts/bench suites</c>.</summary>
 internal static class BenchCommand
 {
     private const int Missed = 1;
     private const int Misused = 2;
 
-    private static readonly ISuite[] RoundSuites =
-    [
-        new SharingSuite(),
-        new LearnerSuite(),
-        new RoundSuite(),
-        new SmallRoundSuite(),
-        new ExactRoundSuite(),
-        new ChecksumSuite(),
-        .. LatencySuite.All,
-        new ScaleSuite(),
-        .. LargeModelSuite.All,
-        new HeartbeatSuite(),
-        new IdleSuite(),
-        new RelaySuite(),
-        new StartSuite(),
-        new StreamSuite(),
-    ];
-
-    private static readonly ISuite[] TableSuites =
-    [
-        new TableSuite(),
-        new StatisticsSuite(),
-        new StudySuite(),
-        new CoxSuite(),
-        new PersonsSuite(),
-    ];
-
-    private static readonly ISuite[] TreeSuites =
-    [
-        new OwnersTreesSuite(),
-        new PrivateTreesSuite(),
-        new TreesSuite(),
-        new TreesSuite(onAllCores: true),
-        new TreeGrowthSuite("trees-rows", rowFactor: 10, columnFactor: 1),
-        new TreeGrowthSuite("trees-columns", rowFactor: 1, columnFactor: 10),
-        new TreeRoundsSuite(),
-        new JointTreesSuite(),
-    ];
-
-    private static readonly ISuite[] LedgerSuites =
-    [
-        new LedgerSuite(),
-        new LedgerScheduleSuite(),
-        new LedgerSizeSuite(),
-        new RulesSuite(),
-        new RulesCostSuite(),
-    ];
-
     /// <summary>All suites, in the order in which they run.</summary>
     private static readonly ISuite[] Suites =
     [
-        .. RoundSuites,
-        .. TableSuites,
-        new FlowerSuite(),
-        .. TreeSuites,
-        .. LedgerSuites,
+        new StudySuite(),
+        new OwnersTreesSuite(),
+        new PrivateTreesSuite(),
+        new JointTreesSuite(),
         new PrivacySuite(),
-        new MarketSuite(),
-        new MarketCostSuite(),
-        new KeysSuite(),
+        new LedgerScheduleSuite(),
+        .. LargeModelSuite.All,
         new ServersSuite(),
-        new QueueSuite(),
     ];
 
     /// <summary>The values of <c>--only</c>.</summary>

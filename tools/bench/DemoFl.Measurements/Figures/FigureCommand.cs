@@ -4,14 +4,11 @@ using DemoFl.Measurements.Figures.Accuracy;
 using DemoFl.Measurements.Figures.Compression;
 using DemoFl.Measurements.Figures.Crashes;
 using DemoFl.Measurements.Figures.Dropouts;
-using DemoFl.Measurements.Figures.Elections;
-using DemoFl.Measurements.Figures.Growth;
 using DemoFl.Measurements.Figures.KeySetup;
 using DemoFl.Measurements.Figures.Messages;
 using DemoFl.Measurements.Figures.OneRound;
 using DemoFl.Measurements.Figures.RoundTime;
 using DemoFl.Measurements.Figures.Rules;
-using DemoFl.Measurements.Figures.WithoutServer;
 
 namespace DemoFl.Measurements.Figures;
 
@@ -33,9 +30,6 @@ internal static class FigureCommand
             new KeySetupExperiment(workshop, KeySetupSweep.Nodes),
             new PairwiseExperiment(workshop),
             new RoundTimeExperiment(workshop),
-            new ElectionExperiment(workshop),
-            new InstitutionsExperiment(workshop),
-            new GrowthExperiment(workshop),
             new OneRoundExperiment(workshop),
             new DropoutExperiment(workshop, DropoutStudy.ManyRounds),
             new DropoutExperiment(workshop, DropoutStudy.Cnn),

@@ -1,7 +1,7 @@
 """Time of a round and peak memory, end to end: the same PyTorch client under DemoFl and under Flower. Linux only.
 
 The setups take turns. A ratio compares the median rounds of one turn, and its quartiles are over the turns.
-Run it with a Python that has flwr, torch and psutil. The variable DEMOFL names the program; by default it is the demofl on the PATH.
+Run it with a Python that has flwr, torch and psutil. The variable DEMOFL names the program.
 The setup "baseline" is an earlier release: DEMOFL_BASELINE names its program, and DEMOFL_BASELINE_PACKAGE its folder src/python.
 Without a setup of Flower's, the trainers are plain functions, and flwr is not needed.
 Every process listens on loopback only, and Flower's telemetry and update check are off.
@@ -202,20 +202,13 @@ def measure(name, parameters, arguments, models):
     return np.median(np.diff(times)[warm_ups:]), run.cpu_seconds(times[warm_ups], times[-1]) / arguments.rounds, *run.peak / 1e6
 
 
-def unavoidable(parameters, parties):
-    """Prints the time of the work that no secure round can do without."""
-    settings = json.dumps(dict(parameters=parameters, parties=parties, secagg=False))
-    environment = {**os.environ, "BENCH_SETTINGS": settings, "OMP_NUM_THREADS": "1", "FLWR_TELEMETRY_ENABLED": "0"}
-    subprocess.run([sys.executable, HERE / "unavoidable.py"], env=environment, check=True)
-
-
 def spread(values):
     low, median, high = np.percentile(values, [25, 50, 75])
     return f"{median:.3g} ({low:.3g} to {high:.3g})" if len(values) > 1 else f"{median:.3g}"
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/bench flower", description=__doc__)
     parser.add_argument("--parameters", type=int, nargs="+", default=[1_000_000, 25_000_000])
     parser.add_argument("--only", nargs="+", choices=SETUPS, default=[name for name in SETUPS if name != "baseline"])
     parser.add_argument("--parties", type=int, default=3)
@@ -242,7 +235,6 @@ def main():
             ratio = spread(np.transpose(taken["demofl"])[0] / seconds) if name != "demofl" and "demofl" in taken else ""
             print(f"| {parameters:,} | {name} | {spread(seconds)} | {ratio} | {np.median(cpu):.3g} "
                   f"| {max(resident):,.0f} | {max(anonymous):,.0f} |", flush=True)
-        unavoidable(parameters, arguments.parties)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""The latency suites: rounds between sites that each have their own link. Linux only; scripts/bench runs them too.
+"""The latency suites: rounds between sites that each have their own link. Linux only.
 
 DEMOFL names the program, and DEMOFL_BASELINE an earlier release's. Flower takes part if this Python has flwr.
 DEMOFL_TIMELINE=1 prints when bytes arrived in the last round of each run.
@@ -6,7 +6,6 @@ DEMOFL_TIMELINE=1 prints when bytes arrived in the last round of each run.
 
 import argparse
 import importlib.util
-import json
 import os
 import signal
 import sys
@@ -88,33 +87,24 @@ def uploads(_):
     yield row("upload-leader-lost", "models", [leader_lost], most=2.03)
 
 
-def window(turns):
-    """One distant site uploads 100 MB without a rate, so that the HTTP/2 window limits it."""
-    def measure(setup):
-        link = SiteLink(ROUND_TRIP)
-        run = LinkedRun(setup, [link, None, None]).train(10 * PARAMETERS, 2, "layout=plain")
-        times, lengths = np.transpose(link.up.between(*run.commits))
-        first, last = np.interp([0.001, 0.999], np.cumsum(lengths) / lengths.sum(), times)
-        return lengths.sum() / (last - first + ROUND_TRIP) / 1e6
-
-    return in_turns("upload-rate", "MB/s", BASELINE, turns, measure)
-
-
-def trial(task, *settings, most):
+def trial(task, *settings):
     def measure(setup):
         return LinkedRun(setup, [SiteLink(ROUND_TRIP) for _ in TRIAL_SITES]).analyse_trial(task, *settings)
 
-    return lambda turns: in_turns(task, "s", BASELINE, turns, measure, most)
+    return lambda turns: in_turns(task, "s", BASELINE, turns, measure)
 
 
 SUITES = {
-    "latency": round_trips,
-    "latency-rate": slow_links,
-    "latency-bytes": uploads,
-    "latency-window": window,
-    "latency-trees": trial("trees", "rounds=20", "max-depth=3", most=0.45),
-    "latency-cox": trial("cox", "formula=Surv(days, died) ~ arm + age", "level=audited", most=0.6),
+    "round-trips": round_trips,
+    "rate": slow_links,
+    "bytes": uploads,
+    "trees": trial("trees", "rounds=20", "max-depth=3"),
+    "cox": trial("cox", "formula=Surv(days, died) ~ arm + age", "level=audited"),
 }
+
+
+def holds(measured: dict) -> bool:
+    return measured["most"] is None or bool(np.median(np.divide(measured["ours"], measured["reference"])) <= measured["most"])
 
 
 def text_of(name, unit, ours, reference, most):
@@ -124,17 +114,19 @@ def text_of(name, unit, ours, reference, most):
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/bench latency", description=__doc__)
     parser.add_argument("suites", nargs="+", choices=SUITES)
     parser.add_argument("--turns", type=int, default=3, help="alternating runs of each setup")
-    parser.add_argument("--json", action="store_true", help="print each row's series")
     arguments = parser.parse_args()
     sys.path.insert(0, str(PACKAGE))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    is_missed = False
     for suite in arguments.suites:
         for measured in SUITES[suite](arguments.turns):
-            print(json.dumps(measured) if arguments.json else text_of(**measured), flush=True)
+            print(text_of(**measured), flush=True)
+            is_missed |= not holds(measured)
+    return int(is_missed)
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

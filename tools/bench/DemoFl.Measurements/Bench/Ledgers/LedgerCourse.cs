@@ -4,7 +4,7 @@ using DemoFl.Ledger;
 
 namespace DemoFl.Measurements.Bench.Ledgers;
 
-/// <summary>A complete ledger run with all parties in this process.</summary>
+/// <summary>A complete ledger run with all parties in this process. It leaves out the votes, which do not affect the model.</summary>
 /// <param name="Data">The dataset; training examples are partitioned at random.</param>
 /// <param name="Holders">Number of parties.</param>
 /// <param name="Rule">The aggregation rule.</param>
@@ -26,21 +26,11 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
     /// <summary>L2 clipping norm of an example's gradient.</summary>
     public double Clip { get; init; } = 1;
 
-    /// <summary>Number of Byzantine parties. They come first and are created by <see cref="CreateByzantine"/>.</summary>
-    public int Byzantine { get; init; }
-
-    /// <summary>Creates a Byzantine party from its index, key and examples. The default sends only noise.</summary>
-    public Func<int, IdentityKey, Dataset, Holder> CreateByzantine { get; init; } =
-        (index, key, examples) => new GarbageHolder(index, key, examples);
-
-    /// <summary>Whether parties vote on each block. Voting takes most of the time and does not affect the model.</summary>
-    public bool HasVotes { get; init; } = true;
-
     /// <summary>Test error of the final model, in %.</summary>
     public double Error() => 100 * Model().ErrorOn(Data.Test);
 
     /// <summary>The model after the last block.</summary>
-    public DenseNetwork Model()
+    private DenseNetwork Model()
     {
         IdentityKey[] keys = [.. Enumerable.Range(0, Holders).Select(_ => IdentityKey.Create())];
         var terms = new LedgerTerms
@@ -56,33 +46,15 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
             Rule = Rule,
         };
         var parts = Partitioner.Split(Data.Train, "iid", Holders, seed: 1);
-        Holder[] holders = [.. keys.Select(HolderOf)];
-        var state = HasVotes ? RunWithVotes(terms, holders) : RunWithoutVotes(terms, holders);
-        Array.ForEach(keys, key => key.Dispose());
-        return state.Network;
-
-        Holder HolderOf(IdentityKey key, int index)
-        {
-            var examples = Data.Train.Subset(parts[index]);
-            return index < Byzantine ? CreateByzantine(index, key, examples) : new Holder(index, key, examples);
-        }
-    }
-
-    private LedgerState RunWithVotes(LedgerTerms terms, Holder[] holders)
-    {
-        var run = LocalLedger.RunAsync(stop: null, LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None);
-        return run.GetAwaiter().GetResult();
-    }
-
-    private LedgerState RunWithoutVotes(LedgerTerms terms, Holder[] holders)
-    {
+        Holder[] holders = [.. keys.Select((key, index) => new Holder(index, key, Data.Train.Subset(parts[index])))];
         var state = LedgerState.Begin(terms);
         for (int round = 0; round < Rounds; round++)
         {
             state = NextState(state, holders);
         }
 
-        return state;
+        Array.ForEach(keys, key => key.Dispose());
+        return state.Network;
     }
 
     /// <summary>Writes and validates one block with all parties' vectors.</summary>

@@ -28,7 +28,7 @@ internal sealed class LedgerScheduleSuite : ISuite
 
     public Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
-        TrainTest[] spheres = [.. Enumerable.Range(1, isQuick ? 1 : Seeds).Select(LedgerSuite.SyntheticOf)];
+        TrainTest[] spheres = [.. Enumerable.Range(1, isQuick ? 1 : Seeds).Select(Sphere.Draw)];
         List<Row> rows = [];
         foreach (var (epsilon, references) in isQuick ? References[..1] : References)
         {
@@ -48,6 +48,5 @@ internal sealed class LedgerScheduleSuite : ISuite
             Epsilon = decays is null ? epsilon : 0,
             Schedule = decays is null ? null : new EpsilonSchedule(epsilon, blocks, decays.Value),
             RateSchedule = rate,
-            HasVotes = false,
         }.Error();
 }

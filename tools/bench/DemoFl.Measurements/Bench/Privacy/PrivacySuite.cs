@@ -6,14 +6,13 @@ using DemoFl.Tables;
 namespace DemoFl.Measurements.Bench.Privacy;
 
 /// <summary>
-/// Test error in % at a total per-row epsilon of 1, with noise from each of three leaders, from each party, or none; and for a ledger with
-/// the same total budget. Learning rate, clipping norm and rounds are the job defaults.
+/// Test error in % at a total per-row epsilon of 1, with noise from each of three leaders, from each party, or none. Learning rate,
+/// clipping norm and rounds are the job defaults.
 /// </summary>
 internal sealed class PrivacySuite : ISuite
 {
     private const int Rounds = 20,
-        Leaders = 3,
-        Blocks = 200;
+        Leaders = 3;
     private const double Rate = 30,
         Clip = 0.5;
 
@@ -23,21 +22,13 @@ internal sealed class PrivacySuite : ISuite
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
-        double[] mostErrors = [0.5, 0.7, 1.6, 7];
-        List<Row> rows = [.. Measure("synthetic", holders: 30, nearest: 15, LedgerSuite.SyntheticOf, mostErrors, isQuick)];
+        double[] mostErrors = [0.5, 0.7, 1.6];
+        List<Row> rows = [.. Measure("synthetic", holders: 30, Sphere.Draw, mostErrors, isQuick)];
         string cancer = Path.Combine(Environment.GetEnvironmentVariable("DEMOFL_DATA") ?? "", "tabular", "breast_cancer.csv");
         if (File.Exists(cancer))
         {
-            rows.AddRange(
-                Measure(
-                    "cancer",
-                    holders: 10,
-                    nearest: 6,
-                    seed => Datasets.Load($"csv:{cancer},test=0.26,seed={seed}"),
-                    [4.5, 8.5, 16, 40],
-                    isQuick
-                )
-            );
+            TrainTest CancerOf(int seed) => Datasets.Load($"csv:{cancer},test=0.26,seed={seed}");
+            rows.AddRange(Measure("cancer", holders: 10, CancerOf, [4.5, 8.5, 16], isQuick));
         }
         else
         {
@@ -47,19 +38,23 @@ internal sealed class PrivacySuite : ISuite
         return rows;
     }
 
-    private static IEnumerable<Row> Measure(string set, int holders, int nearest, Func<int, TrainTest> dataOf, double[] most, bool isQuick)
+    private static IEnumerable<Row> Measure(string set, int holders, Func<int, TrainTest> dataOf, double[] most, bool isQuick)
     {
         (string Who, int Sources)[] noises = [("nobody", 0), ("leaders", Leaders), ("holders", holders)];
         foreach (var (i, (who, sources)) in noises.Index())
         {
-            yield return LedgerSuite.Median($"privacy-{set}-{who}", most[i], isQuick, seed =>
+            yield return Median($"privacy-{set}-{who}", most[i], isQuick, seed =>
                 ErrorOf(dataOf(seed), holders, sources, isQuick ? 5 : Rounds)
             );
         }
+    }
 
-        yield return LedgerSuite.Median($"privacy-{set}-ledger", most[3], isQuick, seed =>
-            LedgerSuite.ErrorOf(dataOf(seed), holders, nearest, garbage: 0, BlockEpsilon(), isQuick)
-        );
+    /// <summary>Samples until the median is conclusive: fresh noise moves a median of nine seeds by more than some budgets allow.</summary>
+    private static Row Median(string name, double most, bool isQuick, Func<int, double> errorOf)
+    {
+        var (median, seeds) = isQuick ? (errorOf(1), 1) : SettledMedian.Of(errorOf, most);
+        Console.Error.WriteLine($"  {name}: {seeds} seeds");
+        return Row.AtMost(name, "%", most, median);
     }
 
     private static double ErrorOf(TrainTest data, int holders, int sources, int rounds)
@@ -78,23 +73,6 @@ internal sealed class PrivacySuite : ISuite
         Dataset[] parties = [.. parts.Select(part => data.Train.Subset(part))];
         float[] trained = PrivateRehearsal.Train(model, start, parties, terms, Rate, sources);
         return 100 * (1 - Evaluator.Evaluate(model, trained, data.Test, CancellationToken.None).Accuracy);
-    }
-
-    /// <summary>The per-block epsilon that composes to the total budget.</summary>
-    private static double BlockEpsilon()
-    {
-        double low = 0,
-            high = Budget.Epsilon;
-        while (high - low > 1e-5)
-        {
-            double middle = (low + high) / 2;
-            (low, high) =
-                PrivacyLoss.Of(PrivacySpending.Pure(middle, Blocks)).EpsilonAt(Budget.Delta) > Budget.Epsilon
-                    ? (low, middle)
-                    : (middle, high);
-        }
-
-        return low;
     }
 
     /// <summary>Numbers with round bounds, as `demofl data describe` proposes them.</summary>

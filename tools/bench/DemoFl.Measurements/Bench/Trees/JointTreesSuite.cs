@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Sharing.Replicated;
 using DemoFl.Tests;
 using DemoFl.Trees;
@@ -40,8 +41,8 @@ internal sealed class JointTreesSuite : ISuite
                 int trees = isQuick ? 1 : Trees;
                 var joint = await RunAsync(folder.FullName, "coopetitive", depth, trees);
                 var open = await RunAsync(folder.FullName, "masked", depth, trees);
-                double openArea = AreaOf(open.Model, made, test);
-                double jointArea = AreaOf(joint.Model, made, test);
+                double openArea = AreaOf(TreesFile.Read(open.Model), made.Read(test));
+                double jointArea = AreaOf(TreesFile.Read(joint.Model), made.Read(test));
                 var areaBudget = Budget.AtLeast(1 - (0.003 / openArea));
                 rows.Add(Row.Compare(name, "s", [joint.Seconds], [open.Seconds]));
                 rows.Add(Row.Compare($"{name}-sent", "MB", [joint.Sent], [open.Sent]));
@@ -74,8 +75,23 @@ internal sealed class JointTreesSuite : ISuite
             ]
         );
 
-    private static double AreaOf(string model, SyntheticRows made, string test) =>
-        TreesSuite.AreaOf(TreesFile.Read(model), made.Read(test));
+    /// <summary>The area under the ROC curve of a binary model on a table.</summary>
+    private static double AreaOf(BoostedTrees model, PartyTable table)
+    {
+        float ScoreOf(int row) => model.Predict(table.Values[row])[1];
+        var byScore = table.Targets.Index().GroupBy(row => ScoreOf(row.Index), row => row.Item);
+        double below = 0;
+        double rankSum = 0;
+        foreach (var tied in byScore.OrderBy(tied => tied.Key))
+        {
+            int count = tied.Count();
+            rankSum += tied.Sum() * (below + ((count + 1) / 2.0));
+            below += count;
+        }
+
+        double positives = table.Targets.Count(target => target == 1);
+        return ClassMetrics.AucOf(rankSum, positives, below - positives);
+    }
 
     /// <summary>Communication rounds and bytes received per leader for one tree, in process. Neither depends on the row count.</summary>
     private static async Task<(double Waits, double Megabytes)> TreeAsync(SyntheticRows made)

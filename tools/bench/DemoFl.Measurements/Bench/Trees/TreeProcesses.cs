@@ -1,36 +1,28 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 
 namespace DemoFl.Measurements.Bench.Trees;
 
 /// <summary>A federation that has grown trees, each party a process on this machine.</summary>
 /// <param name="Seconds">Duration without a roll call and the first round of counts, in which parties load their files.</param>
-/// <param name="Megabytes">The memory of the largest process.</param>
 /// <param name="Sent">Total sent by all nodes, in MB.</param>
 /// <param name="Model">The file.</param>
-internal sealed record TreeProcesses(double Seconds, double Megabytes, double Sent, string Model)
+internal sealed record TreeProcesses(double Seconds, double Sent, string Model)
 {
-    /// <summary>The CPU time of the busiest process, up to the last round.</summary>
-    public double CpuSeconds { get; init; }
-
     /// <summary>Runs it to its end.</summary>
     /// <param name="folder">Has <c>schema.json</c>.</param>
     /// <param name="owners">The data set of each party.</param>
     /// <param name="task">The task that the owners allow.</param>
     /// <param name="settings">Further job settings.</param>
-    /// <param name="keepsLogs">Whether the nodes keep disclosure logs.</param>
     public static async Task<TreeProcesses> RunAsync(
         string folder,
         IReadOnlyList<string> owners,
         string task,
-        IReadOnlyList<string> settings,
-        bool keepsLogs = false
+        IReadOnlyList<string> settings
     )
     {
         Task[] nodes = [];
-        var processes = new List<Process>();
         string run = Path.Combine(folder, $"run-{Guid.NewGuid():N}");
-        var measured = new TreeProcesses(0, 0, 0, Path.Combine(run, "model.json"));
+        var measured = new TreeProcesses(0, 0, Path.Combine(run, "model.json"));
         string[] all =
         [
             "task=trees",
@@ -43,8 +35,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
         await Demofl.RunAsync(
             ["server", "--json", "--port", "0", "--folder", run, .. all.SelectMany(s => new[] { "--set", s })],
             Told,
-            CancellationToken.None,
-            processes.Add
+            CancellationToken.None
         );
         await Task.WhenAll(nodes);
         return measured;
@@ -52,10 +43,9 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
         Task RunNodeAsync(string address, string owner, int party)
         {
             string[] identity = ["--name", $"party-{party}", "--keys", Path.Combine(run, "keys")];
-            string[] disclosureLog = keepsLogs ? [] : ["--no-book"];
-            string[] policy = ["--allow", task, .. disclosureLog, "--allow-plain", "--no-log"];
+            string[] policy = ["--allow", task, "--no-book", "--allow-plain", "--no-log"];
             string[] arguments = ["node", "--server", address, .. identity, "--data", owner, .. policy];
-            return Demofl.RunAsync(arguments, _ => Task.CompletedTask, CancellationToken.None, processes.Add);
+            return Demofl.RunAsync(arguments, _ => Task.CompletedTask, CancellationToken.None);
         }
 
         Task Told(string line)
@@ -72,11 +62,6 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
                 measured = measured with
                 {
                     Seconds = measured.Seconds + (isFirst ? 0 : (double)happened["seconds"]!),
-                    CpuSeconds = Math.Max(
-                        measured.CpuSeconds,
-                        processes.Max(process => Read(process, p => p.TotalProcessorTime.TotalSeconds))
-                    ),
-                    Megabytes = Math.Max(measured.Megabytes, processes.Max(process => Read(process, p => p.PeakWorkingSet64 / 1e6))),
                     Sent = measured.Sent + (isFirst ? 0 : (double)happened["bytesUp"]! / 1e6),
                 };
             }
@@ -88,18 +73,4 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
     /// <summary>The tables <c>0.csv</c> and on in a folder.</summary>
     public static string[] TablesOf(string folder, int owners) =>
         [.. Enumerable.Range(0, owners).Select(owner => $"csv:{Path.Combine(folder, $"{owner}.csv")}")];
-
-    private static double Read(Process process, Func<Process, double> figure)
-    {
-        try
-        {
-            process.Refresh();
-            return figure(process);
-        }
-        catch (Exception e) when (e is InvalidOperationException or System.ComponentModel.Win32Exception)
-        {
-            // The process has exited; its figure was read in the previous round.
-            return 0;
-        }
-    }
 }
