@@ -1,4 +1,4 @@
-# The manual as a site; scripts/site builds it.
+# The manual as a site; scripts/docs site builds it.
 site_name: DemoFl
 site_description: Federated learning and analytics with secure aggregation
 site_dir: artifacts/site
@@ -10,7 +10,7 @@ theme:
   features: [navigation.tabs, navigation.top, search.highlight]
 
 plugins: [search]
-hooks: [scripts/lib/site_hooks.py]
+hooks: [tools/docs/site_hooks.py]
 
 markdown_extensions:
   - pymdownx.highlight

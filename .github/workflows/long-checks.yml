@@ -15,21 +15,21 @@ jobs:
         command:
           - scripts/check-second-tier
           - scripts/test-deps --chromium --prometheus --postgresql && scripts/test --exhaustive
-          - scripts/check-install
+          - scripts/release check-install
           - scripts/vulnerabilities
-          - scripts/test-deps --deployment && scripts/check-deployment
+          - scripts/test-deps --deployment && scripts/release check-deployment
           - DEMOFL_FIRST_SEED=$FIRST scripts/test --exhaustive --filter Seeds=Shifted
-          - scripts/simulate --seeds $FIRST..$((FIRST + 19999))
-          - scripts/simulate --consensus --seeds $FIRST..$((FIRST + 19999))
-          - scripts/simulate --ledger --seeds $FIRST..$((FIRST + 19999))
-          - scripts/mutants
-          - scripts/check-protocol
-          - scripts/fuzz --minutes 30 --seed $FIRST
+          - scripts/verify simulate --seeds $FIRST..$((FIRST + 19999))
+          - scripts/verify simulate --consensus --seeds $FIRST..$((FIRST + 19999))
+          - scripts/verify simulate --ledger --seeds $FIRST..$((FIRST + 19999))
+          - scripts/verify mutants
+          - scripts/verify protocol
+          - scripts/verify fuzz --minutes 30 --seed $FIRST
           - scripts/chaos/all
           - scripts/chaos/site-functions
           - scripts/test-deps --methods && scripts/methods && scripts/methods --service
-          - scripts/years --seeds $(seq $FIRST $((FIRST + 29)))
-          - scripts/check-guides
+          - scripts/differential years --seeds $(seq $FIRST $((FIRST + 29)))
+          - scripts/docs guides
           - scripts/differential training --seed $SEED
           - scripts/differential scikit --seed $SEED
           - scripts/differential sequences --seed $SEED

@@ -51,4 +51,4 @@ jobs:
           name: release
           path: artifacts/built
       - run: python -m pip install torch grpcio protobuf numpy
-      - run: python scripts/releasing/try_install.py --release artifacts/built
+      - run: python tools/release/try_install.py --release artifacts/built

@@ -109,8 +109,8 @@ def _reason_to_omit_program() -> Optional[str]:
 
 
 def _tuning() -> dict[str, str]:
-    """The variables that scripts/compiling exports."""
-    exports = re.findall(r"^export (.*)", (ROOT / "scripts" / "compiling").read_text(encoding="utf-8"), re.MULTILINE)
+    """The variables that scripts/lib/compiling exports."""
+    exports = re.findall(r"^export (.*)", (ROOT / "scripts" / "lib" / "compiling").read_text(encoding="utf-8"), re.MULTILINE)
     return dict(assignment.split("=", 1) for line in exports for assignment in line.split())
 
 

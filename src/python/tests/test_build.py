@@ -1,4 +1,4 @@
-"""The build backend and scripts/demofl, in a copy of the repository, with a stand-in for dotnet. scripts/check-install uses the SDK."""
+"""The build backend and scripts/demofl, in a copy of the repository, with a stand-in for dotnet. scripts/release check-install uses the SDK."""
 
 import importlib.util
 import os
@@ -37,7 +37,7 @@ def clone(tmp_path, monkeypatch):
     shutil.copytree(ROOT / "src/python", clone / "src/python", ignore=shutil.ignore_patterns("tests", "examples", "__pycache__"))
     for name in ("src/Apps/DemoFl.Cli", "protos", "scripts/lib"):
         (clone / name).mkdir(parents=True)
-    for name in ("pyproject.toml", "LICENSE", "scripts/compiling", "scripts/demofl", "scripts/lib/sdk", "scripts/lib/tuned-build"):
+    for name in ("pyproject.toml", "LICENSE", "scripts/lib/compiling", "scripts/demofl", "scripts/lib/sdk", "scripts/lib/tuned-build"):
         shutil.copy(ROOT / name, clone / name)
     (clone / "src/Apps/DemoFl.Cli/DemoFl.Cli.csproj").touch()
     (clone / "dotnet").write_text(DOTNET)
@@ -117,7 +117,7 @@ def test_only_a_source_install_takes_the_shorter_build(clone, backend, tmp_path)
 
 
 def test_the_backend_reads_the_tuning_as_the_shell_does(clone, backend):
-    exported = subprocess.check_output(["/bin/sh", "-c", ". scripts/compiling; unset PWD; exec /usr/bin/env"], cwd=clone, env={}, text=True)
+    exported = subprocess.check_output(["/bin/sh", "-c", ". scripts/lib/compiling; unset PWD; exec /usr/bin/env"], cwd=clone, env={}, text=True)
     variables = dict(line.split("=", 1) for line in exported.splitlines())
     assert backend._tuning() == {name: value for name, value in variables.items() if name not in ("SHLVL", "_")}
 

@@ -38,7 +38,7 @@ def run(folder, *command):
 
 def write_notices(folder):
     (folder / "notices.proj").write_text(f"""<Project>
-      <Import Project="{ROOT}/scripts/lib/notices/notices.targets" />
+      <Import Project="{ROOT}/tools/release/notices/notices.targets" />
       <ItemGroup><RuntimeCopyLocalItems Include="{folder}/packages/**/*.dll" /></ItemGroup>
     </Project>""")
     return run(folder, "dotnet", "msbuild", "notices.proj", "-t:PublishNotices", "-nodeReuse:false")
@@ -67,7 +67,7 @@ def test_an_unknown_licence_fails_the_notices(tmp_path):
 
 
 def test_an_unknown_licence_fails_the_sbom(tmp_path):
-    for name in ("scripts/sbom", "scripts/lib/sdk", "scripts/lib/notices/licenses.txt", "Directory.Build.props"):
+    for name in ("scripts/sbom", "scripts/lib/sdk", "tools/release/notices/licenses.txt", "Directory.Build.props"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, tmp_path / name)
     (tmp_path / "src/Apps/DemoFl.Cli").mkdir(parents=True)

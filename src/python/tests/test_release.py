@@ -13,17 +13,17 @@ import pytest
 pytest.importorskip("tomllib", reason="a release needs Python 3.11")
 
 ROOT = Path(__file__).resolve().parents[3]
-sys.path.insert(0, str(ROOT / "scripts" / "releasing"))
+sys.path.insert(0, str(ROOT / "tools" / "release"))
 import release  # noqa: E402
 import release_checks  # noqa: E402
 import try_install  # noqa: E402
 
 VERSION = release_checks.version_of(ROOT)
 COPIED = [
-    "scripts/release", "scripts/lib/sdk", "scripts/set-version", "scripts/public-api", "scripts/releasing/*.py", "Directory.Build.props",
+    "scripts/release", "scripts/lib/sdk", "scripts/lib/usage", "tools/release/*.sh", "tools/release/*.py", "Directory.Build.props",
     "src/python/pyproject.toml", "deploy/kubernetes/Chart.yaml", "deploy/kubernetes/overlays/*/kustomization.yaml",
     "deploy/container/Containerfile", "docs/operate/deployment.md", "src/Apps/DemoFl.Cli/packages.lock.json",
-    "tests/DemoFl.Apps.Tests/Cli/packages.lock.json", "tools/chaos/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
+    "tests/DemoFl.Apps.Tests/packages.lock.json", "tools/chaos/DemoFl.Chaos/packages.lock.json", "src/r/DESCRIPTION",
     "examples/methods/quantiles/Quantiles.csproj"]
 
 
@@ -72,7 +72,7 @@ def test_unshipped_api_is_refused_until_it_is_shipped(checkout):
     checkout.commit()
     assert "DemoFl.Cli (2)" in checkout.refusal("--check")
 
-    checkout.run("public-api", "--ship")
+    checkout.run("release", "public-api", "--ship")
     checkout.commit()
     assert (checkout.folder / "src/Apps/DemoFl.Cli/PublicAPI.Shipped.txt").read_text() == "#nullable enable\nA\nB\nC\n"
     assert f"can be released as {VERSION}" in checkout.run("release", "--check").stdout
@@ -105,9 +105,9 @@ def test_an_existing_folder_is_not_replaced(checkout, tmp_path):
 
 
 def test_set_version_changes_every_mention_and_no_other_package(checkout):
-    locked = checkout.folder / "tests/DemoFl.Apps.Tests/Cli/packages.lock.json"
+    locked = checkout.folder / "tests/DemoFl.Apps.Tests/packages.lock.json"
     locked.write_text(locked.read_text() + f'\n"Other": "[{VERSION}, )"\n')
-    checkout.run("set-version", "9.9.9")
+    checkout.run("release", "set-version", "9.9.9")
     checkout.commit()
     assert checkout.git("grep", "-h", "--fixed-strings", VERSION) == f'"Other": "[{VERSION}, )"'
     assert "can be released as 9.9.9" in checkout.run("release", "--check").stdout

@@ -19,7 +19,7 @@ public class TargetTests
         run.Begin(KeptCorpus.Built.Of(name));
         run.Step(target.ExecutionsInABuild);
 
-        // An input's time depends on the machine, so only scripts/fuzz reports it. The bound on allocation holds here, too.
+        // An input's time depends on the machine, so only scripts/verify fuzz reports it. The bound on allocation holds here, too.
         var finds = run.Finds.Where(f => f.Failure.Key != "time");
         string[] texts = [.. finds.Select(f => $"{f.Failure.Key}\n{Convert.ToBase64String(f.Input)}\n{f.Failure.Message}")];
         Assert.True(texts.Length == 0, string.Join('\n', texts.Append(TestSeeds.HowToRepeat)));

@@ -202,7 +202,7 @@ public sealed partial class TorchTests : FolderTests
     {
         public TorchFactAttribute() =>
             Skip = Environment.GetEnvironmentVariable("DEMOFL_LIBTORCH") is null
-                ? "Needs libtorch: run scripts/check-install --dotnet."
+                ? "Needs libtorch: run scripts/release check-install --dotnet."
                 : null;
     }
 }

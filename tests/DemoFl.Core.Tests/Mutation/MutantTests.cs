@@ -4,7 +4,7 @@ namespace DemoFl.Mutation.Tests;
 [Long]
 public sealed class MutantTests(Hunts hunts) : IClassFixture<Hunts>
 {
-    /// <summary>Each hunt also tries its own seed on the product as it is. <c>scripts/mutants</c> runs 2,000.</summary>
+    /// <summary>Each hunt also tries its own seed on the product as it is. <c>scripts/verify mutants</c> runs 2,000.</summary>
     private const int SoundSeeds = 50;
 
     public static TheoryData<string> Names => [.. Hunts.Names];

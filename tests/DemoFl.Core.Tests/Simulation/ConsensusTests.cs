@@ -11,7 +11,7 @@ public class ConsensusTests
     public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(TestSeeds.First, TestSeeds.First + Seeds, seed =>
     {
         var run = ConsensusSimulations.Run(ConsensusScenario.From((ulong)seed));
-        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --consensus --seed {seed}");
+        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/verify simulate --consensus --seed {seed}");
     });
 
     /// <summary>A fault that never happens is never survived.</summary>

@@ -11,7 +11,7 @@ public class LedgerTests
     public void Run_ManySeeds_BreaksNoPromise() => Parallel.For(TestSeeds.First, TestSeeds.First + Seeds, seed =>
         {
             var run = LedgerSimulations.Run(LedgerScenario.From((ulong)seed));
-            Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --ledger --seed {seed}");
+            Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/verify simulate --ledger --seed {seed}");
         });
 
     /// <summary>With half the parties Byzantine and repeated partitions, some ledgers fork, and every fork is detected.</summary>

@@ -1,6 +1,6 @@
 namespace DemoFl.Simulation.Tests;
 
-/// <summary>Rounds of 30 minutes with the default deadlines. <c>scripts/simulate --outages</c> runs more of them.</summary>
+/// <summary>Rounds of 30 minutes with the default deadlines. <c>scripts/verify simulate --outages</c> runs more of them.</summary>
 [Slow]
 public sealed class OutageTests
 {

@@ -41,6 +41,6 @@ public class SeedTests
     private static void Keeps(ulong seed)
     {
         var run = Simulations.Run(ScenarioDraw.From(seed));
-        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/simulate --seed {seed}");
+        Assert.True(run.Violation is null, $"{run}\nTo repeat: scripts/verify simulate --seed {seed}");
     }
 }

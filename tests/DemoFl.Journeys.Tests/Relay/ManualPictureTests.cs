@@ -4,7 +4,7 @@ using static DemoFl.Tests.WatchedPage;
 namespace DemoFl.Relay.Tests.Browser;
 
 /// <summary>
-/// Checks that real processes show what the manual's screenshots are about. scripts/pictures sets DEMOFL_SCREENSHOTS to have them saved.
+/// Checks that real processes show what the manual's screenshots are about. scripts/docs pictures sets DEMOFL_SCREENSHOTS to have them saved.
 /// </summary>
 [Collection(ChromiumCollection.Name)]
 [Long]
@@ -72,7 +72,7 @@ public sealed class ManualPictureTests(Chromium chromium) : IDisposable
     {
         string[] job = ["--set=parties=3", "--set=processes=3", "--set=rounds=5", "--folder", _sites.Folder["run"]];
         string[] run = [Started.Host, TestedProgram.Path, "run", .. job];
-        using var telemetry = new Started(Started.Command(Path.Combine(Repository.Root, "scripts", "telemetry"), run));
+        using var telemetry = new Started(Started.Command(Path.Combine(Repository.Root, "tools", "docs", "telemetry.sh"), run));
         string line = await telemetry.LineAsync(line => line.StartsWith("The viewer stays at", StringComparison.Ordinal));
         var signIn = new Uri(line.Split(' ').Single(word => word.StartsWith("http:", StringComparison.Ordinal)));
         await using var viewer = await chromium.OpenAsync(

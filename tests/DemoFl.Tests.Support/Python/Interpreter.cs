@@ -12,7 +12,7 @@ internal static class Interpreter
     public static readonly string Package = System.IO.Path.Combine(Repository.Root, "src", "python");
 
     /// <summary>The harness, and the checks that use it.</summary>
-    public static readonly string Tools = System.IO.Path.Combine(Repository.Root, "tools");
+    public static readonly string Tools = System.IO.Path.Combine(Repository.Root, "tools", "differential");
 
     /// <summary>Finds a module without loading it: test discovery calls this, and PyTorch takes seconds to load.</summary>
     public static bool Imports(string module) => Imports(Path, module);

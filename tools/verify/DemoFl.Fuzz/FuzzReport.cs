@@ -30,7 +30,7 @@ internal static class FuzzReport
         output.WriteLine($"FOUND in {find.Target}, seed {find.Seed}, execution {find.Execution}: {find.Failure.Key}");
         output.WriteLine(find.Failure.Message);
         output.WriteLine($"The smallest input that does it ({find.Input.Length} bytes): {path}");
-        output.WriteLine($"Again: scripts/fuzz --target {find.Target} --replay {path}");
+        output.WriteLine($"Again: scripts/verify fuzz --target {find.Target} --replay {path}");
     }
 
     public static string ToJson(Campaign campaign, ulong seed, TimeSpan took) => new JsonObject

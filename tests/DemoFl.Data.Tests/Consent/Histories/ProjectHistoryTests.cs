@@ -2,7 +2,7 @@ namespace DemoFl.Consent.Tests.Histories;
 
 /// <summary>
 /// No answer leaves a node outside its project's terms or beyond its limits, and a job within them is answered unasked.
-/// <c>scripts/differential projects</c> draws more histories, and <c>scripts/mutants --projects</c> shows that they can fail.
+/// <c>scripts/differential projects</c> draws more histories, and <c>scripts/verify mutants --projects</c> shows that they can fail.
 /// </summary>
 public sealed class ProjectHistoryTests(ITestOutputHelper output)
 {

@@ -2,7 +2,7 @@ namespace DemoFl.Consent.Tests.Histories;
 
 /// <summary>
 /// No answer leaves without a grant, no denial is lost, a job has one request, and its end withdraws that. <c>scripts/differential
-/// requests</c> draws more histories, and <c>scripts/mutants --projects</c> shows that they can fail.
+/// requests</c> draws more histories, and <c>scripts/verify mutants --projects</c> shows that they can fail.
 /// </summary>
 public sealed class RequestHistoryTests(ITestOutputHelper output)
 {

@@ -1,6 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
-/// <summary>The rendered chart. <see cref="ApiServerTests"/> applies it, and scripts/check-deployment runs it.</summary>
+/// <summary>The rendered chart. <see cref="ApiServerTests"/> applies it, and scripts/release check-deployment runs it.</summary>
 [Long]
 public sealed class ChartTests(ChartKits kits) : IClassFixture<ChartKits>
 {

@@ -8,7 +8,7 @@ public class FigurePageTests
     private const string Page = """
         # Figures
 
-        <!-- one: written by scripts/figures -->
+        <!-- one: written by scripts/bench figures -->
         old
         <!-- end of one -->
 

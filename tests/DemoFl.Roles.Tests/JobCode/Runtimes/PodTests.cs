@@ -6,7 +6,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.JobCode.Tests;
 
-/// <summary>The real relay and agent, with a <see cref="MockCluster"/>. scripts/check-deployment has real pods.</summary>
+/// <summary>The real relay and agent, with a <see cref="MockCluster"/>. scripts/release check-deployment has real pods.</summary>
 [Slow]
 public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
 {

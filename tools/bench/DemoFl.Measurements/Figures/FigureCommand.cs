@@ -12,7 +12,7 @@ using DemoFl.Measurements.Figures.Rules;
 
 namespace DemoFl.Measurements.Figures;
 
-/// <summary><c>scripts/figures</c>.</summary>
+/// <summary><c>scripts/bench figures</c>.</summary>
 internal static class FigureCommand
 {
     private const int Failed = 1;

@@ -21,7 +21,7 @@ internal static class FigurePage
     /// <exception cref="MeasurementException">The page has no such marks.</exception>
     public static string Replace(string page, string experiment, string text)
     {
-        string begin = $"<!-- {experiment}: written by scripts/figures -->\n";
+        string begin = $"<!-- {experiment}: written by scripts/bench figures -->\n";
         string end = $"<!-- end of {experiment} -->";
         int from = page.IndexOf(begin, StringComparison.Ordinal);
         int to = page.IndexOf(end, StringComparison.Ordinal);

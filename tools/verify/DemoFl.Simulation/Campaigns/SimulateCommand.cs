@@ -130,7 +130,7 @@ internal static class SimulateCommand
 
         Console.WriteLine($"\nseed {failure.Seed} breaks {failure.Violation!.Message}\nIts smallest run that breaks the same promise:\n");
         Console.WriteLine(subject.Shrink(failure, shrinking));
-        Console.WriteLine($"\nThe whole of it: scripts/simulate{subject.Flag} --seed {failure.Seed} --trace");
+        Console.WriteLine($"\nThe whole of it: scripts/verify simulate{subject.Flag} --seed {failure.Seed} --trace");
         return 1;
     }
 }

@@ -75,7 +75,7 @@ internal sealed class RunFolder(string path)
         }
         catch (IOException)
         {
-            throw new MeasurementException($"Another scripts/figures is at {path}. Wait for it, or stop it.");
+            throw new MeasurementException($"Another scripts/bench figures is at {path}. Wait for it, or stop it.");
         }
 
         if (Directory.Exists(path))
