@@ -1,4 +1,4 @@
-# The second tier, and the generated checks at their full length with new seeds. tests/README.md says how much of each .ci/run has.
+# The exhaustive tests, and the generated checks at their full length with new seeds.
 name: Long checks
 on:
   schedule:
@@ -13,7 +13,6 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - scripts/check-second-tier
           - scripts/test-deps --chromium --prometheus --postgresql && scripts/test --exhaustive
           - scripts/release check-install
           - scripts/vulnerabilities

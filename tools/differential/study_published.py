@@ -31,7 +31,6 @@ CASES = {
 }
 
 
-
 def deal(rows, folder):
     """Writes a schema, and a file for each value of the column `owner`. Returns a function that asks those sites."""
     def field(name, values):

@@ -19,7 +19,7 @@ while [ $# -gt 0 ]; do
     --patience) patience=${2:?"--patience needs seconds"}; shift 2 ;;
     --cached) cached=true; shift ;;
     build | systemd | chart | cluster | overlay | trainer | code) parts+=("$1"); shift ;;
-    *) refuse "usage: scripts/release check-deployment [--patience SECONDS] [--cached] [build|systemd|chart|cluster|overlay|trainer|code]..." ;;
+    *) refuse "usage: scripts/release check-deployment [--patience SECONDS] [--cached] [PART...]. Its --help lists the parts." ;;
   esac
 done
 [ ${#parts[@]} -gt 0 ] || parts=(systemd chart cluster overlay trainer code)

@@ -2,7 +2,7 @@
 # Installs DemoFl outside the checkout as a user does, and trains the manual's examples there.
 #   scripts/release check-install [WHEEL]            both of the following
 #   scripts/release check-install --python [WHEEL]   from a wheel, a git URL and a clone; without WHEEL, scripts/publish builds one
-#   scripts/release check-install --dotnet           from NuGet packages; on Linux x64, downloads libtorch (600 MB) and runs the tests that need it
+#   scripts/release check-install --dotnet           from NuGet packages; on Linux x64, also the tests that download libtorch (600 MB)
 # The URL is this repository's, so only commits count. Each build takes minutes. PYTHON names a Python 3.11 with torch, grpcio and protobuf.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)

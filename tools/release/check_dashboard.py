@@ -28,7 +28,8 @@ def validator(clone: str, commit: str, kind: str) -> Any:
 def parts(panels: list[Any]) -> Iterator[tuple[str, str, Any]]:
     """Yields the panel's title, the kind and the value of each part that has its own schema."""
     for panel in panels:
-        title, plugin = panel["title"], panel["type"]
+        title = panel["title"]
+        plugin = panel["type"]
         yield title, "dashboard.RowPanel" if plugin == "row" else "dashboard.Panel", panel
         if "options" in panel:
             yield title, f"{plugin}.Options", panel["options"]

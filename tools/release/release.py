@@ -129,14 +129,12 @@ def check_r_package(release: Path, program: Path) -> None:
 
 
 def run_slow_checks(source: Path, built: Path) -> None:
-    """The checks that CI leaves out. Those of packaging and compatibility get the released files, and do not publish their own."""
-    with step("the second tier's tests"):
-        run_check([source / "scripts" / "test", "--second-tier"], source, {})
-    with step("the tests of packaging, installs and deployment"):
+    """The checks of packaging and compatibility get the released files, and do not publish their own."""
+    with step("all tests"):
         # Git ignores what scripts/test-deps has installed, so the clone lacks it.
         if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir() and not (source / KUBERNETES_SCHEMAS).exists():
             shutil.copytree(CHECKOUT / KUBERNETES_SCHEMAS, source / KUBERNETES_SCHEMAS, symlinks=True)
-        run_check([source / "scripts" / "test", "--packaging"], source, {"DEMOFL_PUBLISHED": str(built)})
+        run_check([source / "scripts" / "test", "--all"], source, {"DEMOFL_PUBLISHED": str(built)})
     if not COMPATIBILITY_CHECK.is_file():
         print(f"release: compatibility with earlier releases is not checked, because there is no {COMPATIBILITY_CHECK}.", flush=True)
         return

@@ -70,7 +70,8 @@ def require_fitting_tags(checkout: Path, version: str) -> None:
     if tag in own_tags:
         return
     if own_tags:
-        raise Refusal(f"This commit has the tag {own_tags[0]}, and the version {version}. Delete the tag, and run scripts/release set-version.")
+        raise Refusal(
+            f"This commit has the tag {own_tags[0]}, and the version {version}. Delete the tag, and run scripts/release set-version.")
     if git(checkout, "tag", "--list", tag):
         raise Refusal(f"The tag {tag} names another commit. Check that one out, or set a new version with scripts/release set-version.")
 

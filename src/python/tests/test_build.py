@@ -1,4 +1,7 @@
-"""The build backend and scripts/demofl, in a copy of the repository, with a stand-in for dotnet. scripts/release check-install uses the SDK."""
+"""The build backend and scripts/demofl, in a copy of the repository, with a stand-in for dotnet.
+
+scripts/release check-install uses the SDK.
+"""
 
 import importlib.util
 import os
@@ -117,7 +120,8 @@ def test_only_a_source_install_takes_the_shorter_build(clone, backend, tmp_path)
 
 
 def test_the_backend_reads_the_tuning_as_the_shell_does(clone, backend):
-    exported = subprocess.check_output(["/bin/sh", "-c", ". scripts/lib/compiling; unset PWD; exec /usr/bin/env"], cwd=clone, env={}, text=True)
+    command = ". scripts/lib/compiling; unset PWD; exec /usr/bin/env"
+    exported = subprocess.check_output(["/bin/sh", "-c", command], cwd=clone, env={}, text=True)
     variables = dict(line.split("=", 1) for line in exported.splitlines())
     assert backend._tuning() == {name: value for name, value in variables.items() if name not in ("SHLVL", "_")}
 

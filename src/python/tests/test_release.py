@@ -211,8 +211,7 @@ def test_the_slow_checks_get_the_released_files_and_a_missing_one_is_named(tmp_p
 
     release.run_slow_checks(tmp_path, built)
     printed = capfd.readouterr().out
-    assert "test --second-tier \n" in printed
-    assert f"test --packaging {built}\n" in printed and "compatibility with earlier releases is not checked" in printed
+    assert f"test --all {built}\n" in printed and "compatibility with earlier releases is not checked" in printed
 
     script(tmp_path / "check", 'echo "check $* $COMPAT_PROGRAM"')
     release.run_slow_checks(tmp_path, built)

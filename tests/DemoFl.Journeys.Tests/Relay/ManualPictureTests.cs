@@ -4,7 +4,7 @@ using static DemoFl.Tests.WatchedPage;
 namespace DemoFl.Relay.Tests.Browser;
 
 /// <summary>
-/// Checks that real processes show what the manual's screenshots are about. scripts/docs pictures sets DEMOFL_SCREENSHOTS to have them saved.
+/// Checks that real processes show what the manual's screenshots are about. scripts/docs pictures sets DEMOFL_SCREENSHOTS to save them.
 /// </summary>
 [Collection(ChromiumCollection.Name)]
 [Long]

@@ -1,4 +1,4 @@
-"""Runs the real commands, servers and nodes in one process (tools/differential/DemoFl.CommandHost), which is several times cheaper than one each."""
+"""Runs the real commands, servers and nodes in one process (DemoFl.CommandHost), which is several times cheaper than one each."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ internal static partial class Demofl
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(60);
 
     /// <summary>The assembly built with this program, compiled ahead of time like a release where possible.</summary>
-    public static string Assembly =>
+    private static string Assembly =>
         Environment.GetEnvironmentVariable("DEMOFL_TESTED") ?? Path.Combine(AppContext.BaseDirectory, "demofl.dll");
 
     /// <summary>The path of the program to run.</summary>
