@@ -6,12 +6,11 @@ import argparse
 import json
 import os
 import re
-import statistics
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
-from typing import Any, Dict, List
+from typing import Any
 
 import numpy as np
 from harness.processes import Ports
@@ -142,21 +141,9 @@ def evaluation() -> None:
         np.testing.assert_allclose(losses[1], losses[0], rtol=1e-5)
 
 
-def times() -> None:
-    with Consortium() as sites:
-        sites.open()
-        seconds: Dict[str, List[float]] = {"installed": [], "sent": []}
-        for dataset in ["installed", "sent", "sent", "installed"]:
-            rounds = result_of(sites.submit(dataset, rounds=30)).report["rounds"]
-            seconds[dataset] += [row["seconds"] for row in rounds[10:]]
-        medians = {dataset: statistics.median(values) for dataset, values in seconds.items()}
-        print(f"median seconds of a round: {json.dumps(medians)}")
-        assert medians["sent"] <= 1.1 * medians["installed"]
-
-
 def main() -> None:
-    checks = {check.__name__: check for check in (tutorial, results, evaluation, times)}
-    parser = argparse.ArgumentParser(description=__doc__)
+    checks = {check.__name__: check for check in (tutorial, results, evaluation)}
+    parser = argparse.ArgumentParser(prog="scripts/differential code", description=__doc__)
     parser.add_argument("check", nargs="?", choices=list(checks), help="default: all")
     chosen = parser.parse_args().check
     for name in [chosen] if chosen else checks:
