@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-CONFIG = Path(__file__).resolve().parents[3] / "scripts/lib/flake8.ini"
+CONFIG = Path(__file__).resolve().parents[3] / "scripts/lib/lint/flake8.ini"
 REFUSED = {
     "a, b = x, y": "DFL001",
     "[a, b] = [x, y]": "DFL001",
