@@ -1,4 +1,4 @@
-"""A plugin of pytest that writes the CPU time of each test file, child processes included, for scripts/lib/cpu_seconds.py."""
+"""A plugin of pytest that writes the CPU time of each test file, child processes included, for scripts/lib/testing/cpu_seconds.py."""
 
 import collections
 import os
@@ -20,7 +20,7 @@ class CpuMeter:
     @pytest.hookimpl(hookwrapper=True)
     def pytest_runtest_protocol(self, item):
         yield
-        self._charge(item.location[0])
+        self._charge(f"src/python/{item.nodeid.partition('::')[0]}")
 
     def pytest_unconfigure(self):
         self._file.write_text("".join(f"{name}\t{user:.3f}\t{system:.3f}\n" for name, (user, system) in self._times.items()))

@@ -45,8 +45,10 @@ writeLines(con = arguments[3], c(
 ))
 cpu_folder <- Sys.getenv("DEMOFL_CPU_FOLDER")
 if (nzchar(cpu_folder)) {
-  # For scripts/lib/cpu_seconds.py. The summary adds the time of child processes to R's own.
+  # The command host works for all files, so each gets a share of the CPU time by its duration. The summary counts child processes.
   spent <- summary(proc.time())
-  writeLines(sprintf("(all files)\t%.3f\t%.3f", spent[[1]], spent[[2]]), file.path(cpu_folder, "testthat.tsv"))
+  shares <- tapply(seconds, vapply(results, function(test) test$file, ""), sum) / max(sum(seconds), 0.001)
+  rows <- sprintf("src/r/tests/testthat/%s\t%.3f\t%.3f", names(shares), shares * spent[[1]], shares * spent[[2]])
+  writeLines(rows, file.path(cpu_folder, "testthat.tsv"))
 }
 quit(status = any(failed))

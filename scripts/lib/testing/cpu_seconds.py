@@ -68,7 +68,7 @@ def main(folder: Path, count: int) -> None:
         own_parts = read_parts(file)
         suites[file.stem] = sum(own_parts.values(), Cost())
         for name, cost in own_parts.items():
-            parts[name if name.startswith("DemoFl.") else f"{file.stem} {name}"] = cost
+            parts[f"{file.stem} {name}" if name.startswith("(") else name] = cost
     print_costliest("The costliest parts. C# classes that ran side by side share that time equally.", parts, count)
     print_costliest("The suites, with their child processes", suites, len(suites))
 

@@ -1,0 +1,127 @@
+"""Prints the slow tests that CI runs for the latest changes, one unit on a line, and says on standard error what it leaves out.
+
+The budget is fixed. It goes first to a share of all tests, which rotates from commit to commit, and then to the tests that the changes can
+break, the nearest in the project graph first. CI_BASE names the commit that the changes follow.
+"""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+import zlib
+from dataclasses import dataclass
+
+import project_graph
+import slow_tests
+from project_graph import Project
+from slow_tests import ROOT, Unit
+
+# In the seconds of tests/costs.tsv.
+BUDGET = 500
+ROTATING_SHARE = 60
+
+SUBMISSION_HOURS = 12
+OWN_FILE = -1
+
+
+@dataclass(frozen=True, order=True)
+class Nearness:
+    """Of a test to a change. The smaller one runs first."""
+
+    distance: int
+    """The references between the changed project and the tested one, or OWN_FILE."""
+
+    age: int
+    """0 for the latest change."""
+
+
+def git(*arguments: str) -> list[str]:
+    """The lines of the output, or none for a revision that git does not know."""
+    done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True)
+    return done.stdout.splitlines() if done.returncode == 0 else []
+
+
+def changed_paths() -> list[list[str]]:
+    """The paths of each change, the latest first.
+
+    Without CI_BASE, the changes are those that the upstream branch lacks. A fresh clone has none, and nothing in it tells where its last
+    submission began, so it takes the commits of the hours before the last one.
+    """
+    uncommitted = git("diff", "--name-only", "HEAD") + git("ls-files", "--others", "--exclude-standard")
+    base = os.environ.get("CI_BASE") or "@{upstream}"
+    commits = git("rev-list", f"{base}..HEAD")
+    if not commits and not uncommitted:
+        last_time = int(git("log", "-1", "--format=%ct")[0])
+        commits = git("rev-list", f"--max-age={last_time - 3600 * SUBMISSION_HOURS}", "HEAD")
+    return [uncommitted, *(git("diff-tree", "-r", "--name-only", "--no-commit-id", commit) for commit in commits)]
+
+
+def nearness_of(units: list[Unit], changes: list[list[str]], projects: dict[str, Project]) -> dict[Unit, Nearness]:
+    """Only of the units that a change can break."""
+    ages: dict[str, int] = {}
+    for age, paths in enumerate(changes):
+        for path in paths:
+            ages.setdefault(path, age)
+
+    of_project: dict[str, Nearness] = {}
+    for path, age in ages.items():
+        for project, distance in project_graph.distances_from(path, projects).items():
+            found = Nearness(distance, age)
+            of_project[project] = min(found, of_project.get(project, found))
+
+    nearness = {unit: of_project[unit.project] for unit in units if unit.project in of_project}
+    nearness.update({unit: Nearness(OWN_FILE, ages[unit.path]) for unit in units if unit.path in ages})
+    return nearness
+
+
+def rotate(units: list[Unit], turn: int) -> tuple[list[Unit], list[Unit]]:
+    """This turn's share, and the others. The units stand in a ring, and each turn takes the next ROTATING_SHARE seconds of it."""
+    ring = sorted(units, key=lambda unit: (zlib.crc32(unit.name.encode()), unit.name))
+    total = sum(unit.seconds for unit in ring)
+    ahead = {}
+    start = 0
+    for unit in ring:
+        ahead[unit] = (start - turn * ROTATING_SHARE) % total
+        start += unit.seconds
+    ring.sort(key=ahead.__getitem__)
+    share = [unit for unit in ring if ahead[unit] < ROTATING_SHARE]
+    return share, ring[len(share):]
+
+
+def choose(units: list[Unit], nearness: dict[Unit, Nearness], turn: int) -> list[Unit]:
+    share, others = rotate(units, turn)
+    affected = sorted((unit for unit in others if unit in nearness), key=nearness.__getitem__)
+    chosen = []
+    left = BUDGET
+    for unit in share + affected:
+        if unit.seconds <= left:
+            chosen.append(unit)
+            left -= unit.seconds
+    return chosen
+
+
+def describe(title: str, units: list[Unit], chosen: list[Unit]) -> str:
+    taken = [unit for unit in units if unit in chosen]
+    seconds = f"{sum(unit.seconds for unit in taken)} of {sum(unit.seconds for unit in units)} CPU seconds"
+    return f"{title}: {len(taken)} of {len(units)} classes and files, with {seconds}."
+
+
+def main() -> None:
+    projects = project_graph.read(ROOT)
+    units = slow_tests.find(ROOT, projects)
+    nearness = nearness_of(units, changed_paths(), projects)
+    chosen = choose(units, nearness, turn=int(git("rev-list", "--count", "--first-parent", "HEAD")[0]))
+    groups = {
+        "Slow tests of the changed projects": [unit for unit in nearness if nearness[unit].distance <= 0],
+        "Of the projects that depend on them": [unit for unit in nearness if nearness[unit].distance > 0],
+        "Of the others": [unit for unit in units if unit not in nearness],
+    }
+    for title, group in groups.items():
+        print(describe(title, group, chosen), file=sys.stderr)
+    for unit in chosen:
+        print(unit.name)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,90 @@
+"""The slow tests, in the units in which CI chooses them: the tests of one tier in a C# class, or a file of pytest or testthat.
+
+Run with a folder of scripts/test's results, it writes their CPU seconds into tests/costs.tsv: slow_tests.py FOLDER.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Collection, Iterator
+
+from cpu_seconds import read_parts
+
+ROOT = Path(__file__).resolve().parents[3]
+COSTS = "tests/costs.tsv"
+UNMEASURED_SECONDS = {"Slow": 5, "Long": 60}
+TESTS_OF_PACKAGING = ("test_build.py", "test_dependencies.py", "test_release.py")
+
+
+@dataclass(frozen=True)
+class Unit:
+    name: str
+    """A class's full name with its tier, such as `DemoFl.Node.Tests.LeaderTests Slow`, or a file's path."""
+
+    path: str
+    project: str
+    """The project that it tests, as project_graph names it."""
+
+    seconds: int
+
+
+def read_costs(root: Path) -> dict[str, int]:
+    rows = [line.split("\t") for line in (root / COSTS).read_text().splitlines() if not line.startswith("#")]
+    return {name: int(seconds) for seconds, name in rows}
+
+
+def tiers_in(source: str) -> Iterator[tuple[str, str]]:
+    """The full name of each class with the trait, or with a method that has it, and the tier."""
+    classes = list(re.finditer(r"(?m)^public [\w ]*class (\w+)", source))
+    for trait in re.finditer(r"(?m)^( *)\[(Slow|Long)\]", source):
+        namespace = re.findall(r"(?m)^namespace ([\w.]+)", source)[0]
+        before = [found[1] for found in classes if found.start() < trait.start()]
+        after = [found[1] for found in classes if found.start() > trait.start()]
+        is_of_method = bool(trait[1])
+        yield f"{namespace}.{before[-1] if is_of_method else after[0]}", trait[2]
+
+
+def project_of(path: str, projects: Collection[str]) -> str:
+    """A test project has a folder for each project that it tests. Other folders test the command, and through it everything."""
+    folders = path.split("/")[2:-1]
+    if folders[:1] == ["Cli"]:
+        folders = folders[1:]
+    return folders[0] if folders and folders[0] in projects else "Cli"
+
+
+def find(root: Path, projects: Collection[str]) -> list[Unit]:
+    costs = read_costs(root)
+    units = {}
+
+    def add(name: str, path: str, project: str, tier: str) -> None:
+        units[name] = Unit(name, path, project, costs.get(name, UNMEASURED_SECONDS[tier]))
+
+    for file in sorted(root.glob("tests/*.Tests/**/*.cs")):
+        path = file.relative_to(root).as_posix()
+        for test_class, tier in tiers_in(file.read_text(encoding="utf-8")):
+            add(f"{test_class} {tier}", path, project_of(path, projects), tier)
+    for file in root.glob("src/python/tests/**/test_*.py"):
+        path = file.relative_to(root).as_posix()
+        tier = "Long" if "pytest.mark.long" in file.read_text(encoding="utf-8") else "Slow"
+        add(path, path, "Deployment" if file.name in TESTS_OF_PACKAGING else "Python", tier)
+    for file in root.glob("src/r/tests/testthat/test-*.R"):
+        path = file.relative_to(root).as_posix()
+        add(path, path, "R", "Slow")
+    return list(units.values())
+
+
+def record(results: Path) -> None:
+    """Units that did not run keep their cost, and those that are gone lose it."""
+    costs = read_costs(ROOT)
+    for file in results.glob("cpu/*.tsv"):
+        costs.update({name: max(1, round(cost.total)) for name, cost in read_parts(file).items()})
+    names = sorted(unit.name for unit in find(ROOT, projects=()) if unit.name in costs)
+    heading = "# The CPU seconds of the slow tests, by which CI chooses among them. scripts/test --all --record-costs writes this file.\n"
+    (ROOT / COSTS).write_text(heading + "".join(f"{costs[name]}\t{name}\n" for name in names))
+
+
+if __name__ == "__main__":
+    record(Path(sys.argv[1]))
