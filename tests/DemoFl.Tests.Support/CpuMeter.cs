@@ -4,10 +4,10 @@ using Xunit.v3;
 namespace DemoFl.Tests;
 
 /// <summary>
-/// Writes the process's CPU time by test class into the folder that DEMOFL_CPU_FOLDER names. Classes that run side by side get equal
-/// shares of that time, so only the total is exact. Directory.Build.props makes it a fixture of every test assembly.
+/// Writes the process's CPU time by test class and tier into the folder that DEMOFL_CPU_FOLDER names. Classes that run side by side
+/// get equal shares of that time, so only the total is exact. It is a fixture of every test assembly.
 /// </summary>
-public sealed class CpuMeter : INotifyTestClassLifecycle, IDisposable
+public sealed class CpuMeter : INotifyTestMethodLifecycle, IDisposable
 {
     private const string FolderVariable = "DEMOFL_CPU_FOLDER";
     private const string OutsideClasses = "(start, discovery and shared fixtures)";
@@ -22,21 +22,21 @@ public sealed class CpuMeter : INotifyTestClassLifecycle, IDisposable
     // A run of pytest that a test starts belongs to that test, and must not write a file of its own.
     public CpuMeter() => Environment.SetEnvironmentVariable(FolderVariable, null);
 
-    public void OnTestClassStarting(IXunitTestClass testClass)
+    public void OnTestMethodStarting(IXunitTestMethod testMethod)
     {
         lock (_gate)
         {
             ChargeRunningClasses();
-            _running.Add(testClass.TestClassName);
+            _running.Add(UnitOf(testMethod));
         }
     }
 
-    public void OnTestClassFinished(IXunitTestClass testClass)
+    public void OnTestMethodFinished(IXunitTestMethod testMethod)
     {
         lock (_gate)
         {
             ChargeRunningClasses();
-            _running.Remove(testClass.TestClassName);
+            _running.Remove(UnitOf(testMethod));
         }
     }
 
@@ -51,6 +51,13 @@ public sealed class CpuMeter : INotifyTestClassLifecycle, IDisposable
         _times[StillRunning] = CpuTime.Below(Environment.ProcessId);
         string file = Path.Combine(_folder, $"{Assembly.GetEntryAssembly()!.GetName().Name}.tsv");
         File.WriteAllLines(file, _times.Select(part => $"{part.Key}\t{part.Value.User:F3}\t{part.Value.System:F3}"));
+    }
+
+    private static string UnitOf(IXunitTestMethod method)
+    {
+        var tiers = method.Traits.GetValueOrDefault("Tier") ?? [];
+        string tier = Array.Find(["Journey", "Long", "Slow"], tiers.Contains) ?? "Quick";
+        return $"{method.TestClass.TestClassName} {tier}";
     }
 
     private void ChargeRunningClasses()

@@ -134,7 +134,7 @@ def run_slow_checks(source: Path, built: Path) -> None:
         # Git ignores what scripts/test-deps has installed, so the clone lacks it.
         if (CHECKOUT / KUBERNETES_SCHEMAS).is_dir() and not (source / KUBERNETES_SCHEMAS).exists():
             shutil.copytree(CHECKOUT / KUBERNETES_SCHEMAS, source / KUBERNETES_SCHEMAS, symlinks=True)
-        run_check([source / "scripts" / "test", "--all"], source, {"DEMOFL_PUBLISHED": str(built)})
+        run_check([source / "scripts" / "test", "--exhaustive"], source, {"DEMOFL_PUBLISHED": str(built)})
     if not COMPATIBILITY_CHECK.is_file():
         print(f"release: compatibility with earlier releases is not checked, because there is no {COMPATIBILITY_CHECK}.", flush=True)
         return

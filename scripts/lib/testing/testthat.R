@@ -12,7 +12,7 @@ start_command_host <- function(assembly, root) {
     stopifnot("The command host does not start." = host$is_incomplete_output())
     host$poll_io(-1)
   }
-  client <- c(python, "-IS", "-Xutf8", file.path(root, "tools", "harness", "hosted_program.py"), address)
+  client <- c(python, "-IS", "-Xutf8", file.path(root, "tools", "differential", "harness", "hosted_program.py"), address)
   Sys.setenv(DEMOFL_REAL = Sys.getenv("DEMOFL"), DEMOFL = paste(shQuote(client), collapse = " "))
   host
 }

@@ -16,6 +16,8 @@ from pathlib import Path
 import pytest
 
 pytest.importorskip("tomllib")
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[3]
 DOTNET = r"""#!/bin/sh
 [ "$1" != --version ] || exit "${SDK_STATUS:-0}"

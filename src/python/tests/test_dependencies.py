@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-pytestmark = pytest.mark.skipif(shutil.which("dotnet") is None, reason="needs the .NET SDK")
+pytestmark = [pytest.mark.long, pytest.mark.skipif(shutil.which("dotnet") is None, reason="needs the .NET SDK")]
 ROOT = Path(__file__).resolve().parents[3]
 MIT = '<license type="expression">MIT</license>'
 

@@ -12,6 +12,8 @@ import pytest
 
 pytest.importorskip("tomllib", reason="a release needs Python 3.11")
 
+pytestmark = pytest.mark.long
+
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "tools" / "release"))
 import release  # noqa: E402
@@ -211,7 +213,7 @@ def test_the_slow_checks_get_the_released_files_and_a_missing_one_is_named(tmp_p
 
     release.run_slow_checks(tmp_path, built)
     printed = capfd.readouterr().out
-    assert f"test --all {built}\n" in printed and "compatibility with earlier releases is not checked" in printed
+    assert f"test --exhaustive {built}\n" in printed and "compatibility with earlier releases is not checked" in printed
 
     script(tmp_path / "check", 'echo "check $* $COMPAT_PROGRAM"')
     release.run_slow_checks(tmp_path, built)

@@ -20,6 +20,7 @@ public sealed class GuideTests
         static string Bare(string code) => Regex.Replace(code, @"(?m)^using [\w. ]+;|[\s,]", "");
     }
 
+    [Journey]
     [Fact]
     public async Task Guide_FirstExample_PrintsTheQuotedOutput() =>
         Assert.Equal(Regex.Match(Page, "(?s)```text\n(.*?)\n```").Groups[1].Value, $"{await Guide.RunAsync()}".ReplaceLineEndings("\n"));

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using DemoFl.Privacy;
-using Gate = DemoFl.Consent.Gate;
 
 namespace DemoFl.Consent.Tests;
 

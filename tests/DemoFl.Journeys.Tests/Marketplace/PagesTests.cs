@@ -1,6 +1,5 @@
 using System.Net;
 using DemoFl.Market;
-using DemoFl.Marketplace.Members;
 using DemoFl.Marketplace.Pages;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;

@@ -1,4 +1,3 @@
-using DemoFl.Marketplace.Members;
 using Microsoft.Playwright;
 using static DemoFl.Marketplace.Tests.OwnerFormTests;
 using static DemoFl.Marketplace.Tests.PagesTests;

@@ -13,6 +13,7 @@ public sealed class ConsoleTests(Chromium chromium)
     private const int Nodes = 5;
     private const string Token = "a token of thirty-two characters";
 
+    [Journey]
     [BrowserFact]
     public async Task Console_FromTheFirstNodeToTheLastRound_SaysWhatIsGoingOn()
     {

@@ -88,6 +88,7 @@ public sealed class PeerDepartureTests : IAsyncLifetime, IDisposable
     {
         await _streets.DisposeAsync();
         await Task.WhenAll(_hosts.Select(host => host.DisposeAsync().AsTask()));
+        Dispose();
     }
 
     public void Dispose()

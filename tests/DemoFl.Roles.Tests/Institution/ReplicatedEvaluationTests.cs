@@ -1,6 +1,5 @@
 using DemoFl.Institution.Tests.Alliances;
 using DemoFl.Institution.Tests.Servers;
-using DemoFl.Relay;
 
 namespace DemoFl.Institution.Tests;
 

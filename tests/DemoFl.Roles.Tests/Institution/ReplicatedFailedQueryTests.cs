@@ -1,7 +1,6 @@
 using System.Text;
 using DemoFl.Institution.Tests.Alliances;
 using DemoFl.Institution.Tests.Servers;
-using DemoFl.Relay;
 
 namespace DemoFl.Institution.Tests;
 

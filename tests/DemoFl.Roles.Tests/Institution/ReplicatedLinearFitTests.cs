@@ -1,7 +1,6 @@
 using DemoFl.Institution.Tests.Alliances;
 using DemoFl.Institution.Tests.Servers;
 using DemoFl.Node;
-using DemoFl.Relay;
 
 namespace DemoFl.Institution.Tests;
 

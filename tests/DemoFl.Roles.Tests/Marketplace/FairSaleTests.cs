@@ -1,5 +1,4 @@
 using DemoFl.Market;
-using DemoFl.Marketplace.Members;
 using DemoFl.Marketplace.Pages;
 using DemoFl.Tables;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using DemoFl.Market;
-using DemoFl.Marketplace.Members;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Marketplace.Tests;

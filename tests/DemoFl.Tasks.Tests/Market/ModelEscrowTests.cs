@@ -23,7 +23,11 @@ public sealed class ModelEscrowTests(MarketKey made) : IClassFixture<MarketKey>,
         _escrow = await ModelEscrow.CreateAsync(Aggregator, default);
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     public void Dispose()
     {

@@ -38,7 +38,11 @@ public sealed class ModelMarketTests : IAsyncLifetime, IDisposable
         _chain.Grant(_buyer.Account, 10 * Unit);
     }
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     public void Dispose()
     {

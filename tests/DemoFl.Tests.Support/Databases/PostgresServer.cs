@@ -99,6 +99,8 @@ public sealed class PostgresServer : IAsyncLifetime, IDisposable
             _server.Signal("INT");
             await _server.EndAsync();
         }
+
+        Dispose();
     }
 
     public void Dispose()

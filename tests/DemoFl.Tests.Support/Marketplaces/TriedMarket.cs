@@ -1,9 +1,7 @@
 using System.Net;
 using System.Numerics;
-using System.Text;
 using DemoFl.Market;
 using DemoFl.Marketplace.Desk;
-using DemoFl.Marketplace.Members;
 using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
 using Member = DemoFl.Marketplace.Members.Member;

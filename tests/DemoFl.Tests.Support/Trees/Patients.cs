@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;

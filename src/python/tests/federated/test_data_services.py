@@ -26,8 +26,11 @@ from harness.service import SITES, Service, finish
 from harness.waiting import JOB_SECONDS, wait_for
 
 HAS_TOOLS = all(shutil.which(tool, path=PROGRAMS) for tool in ["bwrap", "socat", "openssl", "Rscript", "mariadbd"])
-pytestmark = pytest.mark.skipif(
-    not (HAS_TOOLS and importlib.util.find_spec("psycopg2")), reason="needs Linux and scripts/test-deps --python --databases")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(
+        not (HAS_TOOLS and importlib.util.find_spec("psycopg2")), reason="needs Linux and scripts/test-deps --python --databases"),
+]
 
 PERSONS = {"north": 300, "east": 200, "south": 100}
 CONNECT = """

@@ -9,7 +9,10 @@ from function_chaos import chaos
 from function_queue import queue
 from row_canary import row_canary
 
-pytestmark = pytest.mark.skipif(sys.platform != "linux" or not shutil.which("bwrap"), reason="needs Linux and bubblewrap")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(sys.platform != "linux" or not shutil.which("bwrap"), reason="needs Linux and bubblewrap"),
+]
 
 
 @pytest.mark.parametrize("scenario", [canary, row_canary, chaos, queue], ids=lambda scenario: scenario.__name__)

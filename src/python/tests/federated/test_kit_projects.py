@@ -67,7 +67,10 @@ CODE = [
     ("functions", "sites.py", FUNCTIONS), ("training", "trainer.py", TRAINER), ("asking", "trainer.py", ASKS_AT_THE_JOIN),
     ("script", "train.py", SCRIPT)]
 
-pytestmark = pytest.mark.skipif(not (shutil.which("bwrap") and shutil.which("socat")), reason="needs bubblewrap and socat")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(not (shutil.which("bwrap") and shutil.which("socat")), reason="needs bubblewrap and socat"),
+]
 
 
 class Database:

@@ -14,6 +14,8 @@ from harness.processes import FOLLOW, Ports, run
 from harness.service import SITES, Service
 from harness.waiting import JOB_SECONDS, wait_for
 
+pytestmark = pytest.mark.long
+
 R_PACKAGE = Path(__file__).parents[3] / "r"
 SESSION = Path(__file__).with_name("project_session.R")
 NEEDS = 'quit(status = !all(c("jsonlite", "processx", "survival") %in% .packages(all.available = TRUE)))'

@@ -9,7 +9,10 @@ import function_runtimes as scenarios
 import pytest
 from runtime_sites import RuntimeSites, obstacle
 
-pytestmark = pytest.mark.skipif(obstacle() is not None, reason=obstacle() or "")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(obstacle() is not None, reason=obstacle() or ""),
+]
 SCENARIOS = [
     scenarios.doctor, scenarios.results, scenarios.training, scenarios.leftovers, scenarios.queue, scenarios.killed_in_queue,
     scenarios.time_limit, scenarios.groups, scenarios.faults,

@@ -93,7 +93,10 @@ class Trainer:
 trainer = Trainer()
 """
 
-pytestmark = pytest.mark.skipif(shutil.which("bwrap") is None, reason="needs bubblewrap: run scripts/test-deps --python")
+pytestmark = [
+    pytest.mark.long,
+    pytest.mark.skipif(shutil.which("bwrap") is None, reason="needs bubblewrap: run scripts/test-deps --python"),
+]
 
 
 class Study:

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Gate = DemoFl.Consent.Gate;
 
 namespace DemoFl.Consent.Tests.Histories;
 

@@ -45,7 +45,11 @@ public sealed class ChartKits : IAsyncLifetime, IDisposable
 
     public Task<string> RenderAsync(string name, string options) => HelmAsync($"template {name}", name, options).SucceededAsync();
 
-    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
+    }
 
     public void Dispose() => Folder.Dispose();
 

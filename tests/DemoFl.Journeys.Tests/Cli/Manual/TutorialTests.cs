@@ -41,6 +41,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         }
     }
 
+    [Journey]
     [PythonFact("grpc", "google.protobuf", "torch")]
     public async Task PyTorch_AsTyped_LearnsTheCircle() =>
         Assert.InRange(AccuracyIn(await RunAsync(new Tutorial("tutorial-pytorch.md"))), 0.9, 1);
@@ -68,6 +69,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
     }
 
     /// <summary>The page's script stops unless its Cox model is R's. Its driver writes to the input of a real process.</summary>
+    [Journey]
     [RPackageFact]
     public async Task FromR_AsTyped_PrintsDataFrames()
     {
@@ -85,6 +87,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Contains("/Count 2", File.ReadAllText(Folder["figures.pdf"]), StringComparison.Ordinal);
     }
 
+    [Journey]
     [UnixFact]
     public async Task Federation_AsTyped_TrainsFromKitsAndChangesMembers()
     {

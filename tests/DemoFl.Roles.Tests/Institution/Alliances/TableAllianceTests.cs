@@ -1,6 +1,5 @@
 using System.Globalization;
 using DemoFl.Node;
-using DemoFl.Relay;
 
 namespace DemoFl.Institution.Tests.Alliances;
 

@@ -1,5 +1,3 @@
-using DemoFl.Relay;
-
 namespace DemoFl.Institution.Tests.Alliances;
 
 /// <summary>A task's state is in the replicated log, so the task survives its coordinator.</summary>

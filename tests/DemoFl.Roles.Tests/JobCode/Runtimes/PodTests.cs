@@ -51,7 +51,11 @@ public sealed class PodTests : RuntimeFolderTests, IAsyncLifetime
         Write("code/sites.py", Sites);
     }
 
-    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _cluster.DisposeAsync();
+        Dispose();
+    }
 
     [SandboxFact]
     public async Task Call_WithATable_IsAnsweredWithoutRowsOnTheWireOrTheJobsTextInAManifest()

@@ -1,5 +1,3 @@
-using DemoFl.Relay;
-
 namespace DemoFl.Jobs.Tests;
 
 /// <summary>Jobs of an external model that starts at zero, made from settings as a user gives them.</summary>

@@ -1,5 +1,4 @@
 using DemoFl.Coordinator.Reports;
-using DemoFl.Relay;
 
 namespace DemoFl.Jobs.Tests;
 

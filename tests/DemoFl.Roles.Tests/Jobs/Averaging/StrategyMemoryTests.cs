@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using DemoFl.Relay;
 
 namespace DemoFl.Jobs.Tests;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Node;
-using DemoFl.Relay;
 
 namespace DemoFl.Jobs.Tests;
 

@@ -11,7 +11,11 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
 
     public async ValueTask InitializeAsync() => _server = await TestServer.StartAsync(Folder.Path);
 
-    public async ValueTask DisposeAsync() => await _server.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        Dispose();
+    }
 
     [Fact]
     public async Task Link_OfEnvelopes_ReachesOnlyTheReceiverUnderTheProvenSender()

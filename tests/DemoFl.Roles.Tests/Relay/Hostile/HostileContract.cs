@@ -52,5 +52,7 @@ public abstract class HostileContract(bool useTls) : IAsyncLifetime, IDisposable
         Assert.True(left < MaxLeftBytes, $"{left:N0} bytes are left of the attack");
         await Alice.DisposeAsync();
         await Server.DisposeAsync();
+        Dispose();
+        GC.SuppressFinalize(this);
     }
 }

@@ -11,7 +11,11 @@ public sealed class KeepAliveTests : FolderTests, IAsyncLifetime
 
     public async ValueTask InitializeAsync() => _server = await TestServer.StartAsync(Folder.Path, clock: _clock);
 
-    public async ValueTask DisposeAsync() => await _server.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        Dispose();
+    }
 
     [Fact]
     public async Task Server_WithNothingToSay_SpeaksUpOnEveryStreamOfANode()

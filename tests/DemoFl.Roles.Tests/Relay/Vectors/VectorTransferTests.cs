@@ -18,7 +18,11 @@ public sealed class VectorTransferTests : FolderTests, IAsyncLifetime
         await _bob.ExpectAsync(f => f.RoundOpened);
     }
 
-    public async ValueTask DisposeAsync() => await _server.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        Dispose();
+    }
 
     [Fact]
     public async Task SubmitVector_AfterABrokenStream_GoesOnWhereItBroke()
