@@ -19,12 +19,13 @@ class Project:
 
 BUILD_FILES = ("*.csproj", "*.props", "*.targets", "*/packages.lock.json", "global.json", "*pyproject.toml")
 
-# The parts of the product that have no project file. All of them start the command.
+# The parts that have no project file.
 WITHOUT_FILE = {
     "Python": Project(("src/python/demofl/*", "src/python/examples/*", "examples/*", "tools/differential/*"), ("Cli",)),
     "R": Project(("src/r/R/*", "src/r/inst/*"), ("Cli",)),
-    "Manual": Project(("README.md", "docs/start/*", "docs/guides/*"), ("Cli", "Python", "R")),
+    "Manual": Project(("README.md", "docs/*", "mkdocs.yml"), ("Cli", "Python", "R")),
     "Deployment": Project((*BUILD_FILES, "deploy/*", "scripts/*", "tools/release/*", "src/python/backend/*"), ("Cli",)),
+    "Spin": Project(("tools/verify/Spin/*",), ()),
 }
 
 

@@ -15,7 +15,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.JobCode.Tests;
 
-/// <summary>A dataset that is an address. The second tier's list data-services has real databases.</summary>
+/// <summary>A dataset that is an address. test_data_services.py has real databases.</summary>
 public sealed class DataServiceTests : CodeFolderTests
 {
     private const string Address = "host: db.invalid\nport: 5432\n";

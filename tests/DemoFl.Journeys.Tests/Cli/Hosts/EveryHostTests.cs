@@ -4,13 +4,17 @@ using DemoFl.Rounds;
 
 namespace DemoFl.Cli.Tests.Hosts;
 
-/// <summary>Every task on every host, through the command line. Only <c>demofl run</c> has a process of its own.</summary>
+/// <summary>
+/// Every task gives the result of <c>demofl run</c> on another host, through the command line. The hosts take turns, and an exhaustive
+/// run tries each task on all four.
+/// </summary>
 public sealed class EveryHostTests : IDisposable
 {
     private static readonly int[] Three = [0, 1, 2];
     private static readonly string[] Allow = [.. TaskRegistry.Consents.SelectMany(name => new[] { "--allow", name })];
 
     private readonly TemporaryFolder _folder = new();
+    private readonly Dictionary<string, int> _submitted = [];
 
     private string[] Audited => field ??= ["--policy", _folder.Write("audited.yaml", "level: audited")];
 
@@ -48,13 +52,16 @@ public sealed class EveryHostTests : IDisposable
             string[] policy = sample.Settings.Contains("level=audited") ? Audited : [];
             var parties = Three.Select(i => $"--party=party-{i}={TableOf($"run-{number}", i)}");
             using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job, .. parties]);
-            string[][] folders = await Task.WhenAll(
+            Func<Task<string[]>>[] hosts =
+            [
+                () => InstitutionsAsync(console, institutions, $"institution-{number}", [.. job, .. policy]),
+                () => SubmitAsync(console, cluster, "cluster", job),
+                () => SubmitAsync(console, service, "service", job),
                 // A node with a disclosure log would wait for its owner to approve a plan or a filter.
-                ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : policy),
-                SubmitAsync(console, service, "service", number + 1, job),
-                SubmitAsync(console, cluster, "cluster", number + 1, job),
-                InstitutionsAsync(console, institutions, $"institution-{number}", [.. job, .. policy])
-            );
+                () => ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : policy),
+            ];
+            var tried = Effort.Of(sample: [hosts[number % hosts.Length]], exhaustive: hosts);
+            string[][] folders = await Task.WhenAll(tried.Select(run => run()));
             await local.EndAsync().SucceededAsync();
 
             string expected = ResultIn(_folder[$"run-{number}"], sample);
@@ -138,8 +145,10 @@ public sealed class EveryHostTests : IDisposable
         return address;
     }
 
-    private async Task<string[]> SubmitAsync(SharedConsole console, string address, string host, int number, string[] job)
+    private async Task<string[]> SubmitAsync(SharedConsole console, string address, string host, string[] job)
     {
+        int number = _submitted.GetValueOrDefault(host) + 1;
+        _submitted[host] = number;
         string[] access = ["--server", address, "--token-file", _folder["token"]];
         await console.RunWhenReadyAsync(["job", "submit", .. access, .. job]);
         await console.RunAsync(["job", "logs", $"{number}", .. access]);

@@ -2,7 +2,7 @@ using DemoFl.Cli.Tests;
 
 namespace DemoFl.JobCode.Tests;
 
-/// <summary>The guards of an image that need no engine. The second tier's list runtimes has real ones.</summary>
+/// <summary>The guards of an image that need no engine. test_runtimes.py has real ones.</summary>
 public sealed class ImageTests : RuntimeFolderTests
 {
     private static readonly string Digest = new('a', 64);

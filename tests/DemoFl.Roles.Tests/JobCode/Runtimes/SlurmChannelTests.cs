@@ -3,7 +3,7 @@ using System.Text;
 
 namespace DemoFl.JobCode.Tests;
 
-/// <summary>The way between a node and its allocation, without Slurm. The second tier's list runtimes has a real cluster.</summary>
+/// <summary>The way between a node and its allocation, without Slurm. test_runtimes.py has a real cluster.</summary>
 public sealed class SlurmChannelTests : CodeFolderTests
 {
     private static readonly byte[] Rows = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("patient 7,", 1000)));

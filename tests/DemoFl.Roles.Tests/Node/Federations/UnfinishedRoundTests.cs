@@ -15,7 +15,7 @@ public sealed class UnfinishedRoundTests
     [InlineData(Layout.Rotating, RoundStage.Committing)]
     internal async Task Run_ServerDiesBehindTheClosingRecord_FinishesTheRoundAndNobodyTrainsAgain(Layout layout, RoundStage stage)
     {
-        await using var federation = await Federation.StartAsync(Rules.Of(Nodes, rounds: 3, layout));
+        await using var federation = await Federation.StartAsync(RulesOf(rounds: 3, layout, stage));
         var trainers = Join(federation);
 
         await federation.StrikeServerAsync(Struck, stage);
@@ -30,13 +30,15 @@ public sealed class UnfinishedRoundTests
         federation.AssertMoved(rounds: 3);
     }
 
-    [Fact]
-    public async Task Run_ServerDiesBehindTheClosingRecordAndALeaderIsStartedAnew_GivesTheRoundUp()
+    [Theory]
+    [InlineData(RoundStage.Releasing)]
+    [InlineData(RoundStage.Committing)]
+    internal async Task Run_ServerDiesBehindTheClosingRecordAndALeaderIsStartedAnew_GivesTheRoundUp(RoundStage stage)
     {
-        await using var federation = await Federation.StartAsync(Rules.Of(Nodes, rounds: 2));
+        await using var federation = await Federation.StartAsync(RulesOf(rounds: 2, Layout.Masked, stage));
         Join(federation);
 
-        await federation.StrikeServerAsync(Struck, RoundStage.Releasing);
+        await federation.StrikeServerAsync(Struck, stage);
         var leader = federation.Members.First(m => m.Id == federation.Events.All.OfType<CoordinatorEvent.LeadersSeated>().Single().Leaders.Seats[0].Holder);
         await leader.StopAsync();
         federation.Join(leader.Options.Name, StubTrainer.Steady(), o => o with { Key = leader.Options.Key, Incarnation = Member.NewIncarnation() });
@@ -68,6 +70,13 @@ public sealed class UnfinishedRoundTests
         Assert.Equal([new Round(1), new Round(3)], federation.Events.All.OfType<CoordinatorEvent.Committed>().Select(c => c.Round));
         federation.AssertMoved(rounds: 2);
     }
+
+    /// <summary>
+    /// With locked sums, the server reaches the release before the leaders need have each other's digests, and a leader without them
+    /// rightly refuses. A strike there therefore selects the separate path, on which every leader has agreed by then.
+    /// </summary>
+    private static CoordinatorRules RulesOf(int rounds, Layout layout, RoundStage strikeAt) =>
+        Rules.Of(Nodes, rounds, layout) with { SumsStaySecret = layout == Layout.Masked && strikeAt == RoundStage.Releasing };
 
     private static StubTrainer[] Join(Federation federation)
     {
