@@ -23,6 +23,12 @@ internal static class Folder
 
     private static byte[] Read(string path)
     {
+        // A server keeps others from opening its lock file, which is empty.
+        if (new FileInfo(path).Length == 0)
+        {
+            return [];
+        }
+
         using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         using var content = new MemoryStream();
         stream.CopyTo(content);
