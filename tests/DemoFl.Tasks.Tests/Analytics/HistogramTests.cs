@@ -145,24 +145,10 @@ public sealed class HistogramTests
 
     private async Task<SubjectState> PlayAsync(SubjectState state, double[][] tables)
     {
-        while (_histogram.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
-        {
-            Assert.InRange(question.Terms.Length, 1, Histogram.LongestAnswer);
-            var order = OrderOf(state, question.Terms.Length);
-            var sum = new RingVector(RingWidth.Bits64, order.Length);
-            var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-            foreach (double[] table in tables)
-            {
-                var answer = await new HistogramParty(_ => table).AnswerAsync(order, new Content(state.Content), default);
-                var vector = new RingVector(RingWidth.Bits64, order.Length);
-                answer.Write(vector, lanes);
-                sum.Add(vector);
-            }
-
-            state = _histogram.Take(state, order, new RoundSum(tables.Length, sum, lanes, [])).State;
-        }
-
-        return state;
+        var sites = new DirectSites(tables.Select(table => new HistogramParty(_ => table)));
+        var federation = new DirectFederation(_histogram) { Sites = sites, LongestAnswer = Histogram.LongestAnswer };
+        await federation.RunAsync(state);
+        return federation.State;
     }
 
     private static SubjectOrder OrderOf(SubjectState state, int length) =>

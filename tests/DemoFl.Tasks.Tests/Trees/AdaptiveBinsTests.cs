@@ -37,7 +37,7 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.InRange(progress.Cuts[0].Length, 200, 254);
         Assert.InRange(Explained(Folder, progress.ToModel(), fresh), 0.97, 1);
         Assert.Equal(hasOrigin, play.Warnings.Contains("float32 cannot hold the thresholds", StringComparison.Ordinal));
-        Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(progress.ToModel()));
+        Assert.Equal(play.Pooled(lines), TreeOwners.Bytes(progress.ToModel()));
         Assert.Equal(hasOrigin, play.Pooled(lines).AsSpan().IndexOf("demofl_origins"u8) >= 0);
     }
 
@@ -96,13 +96,13 @@ public sealed class AdaptiveBinsTests : FolderTests
     public async Task Run_RestartedInEveryRefinement_IsTheSame()
     {
         var play = Play(Unbounded, Few, Lines(900, u => 1e9 + u, Band));
-        byte[] undisturbed = TreeRunFixture.Bytes(await play.GrowAsync());
+        byte[] undisturbed = TreeOwners.Bytes(await play.GrowAsync());
         play.Between = state =>
         {
             play.Restart(0);
             return new SubjectState(state.Content);
         };
-        Assert.Equal(undisturbed, TreeRunFixture.Bytes(await play.GrowAsync()));
+        Assert.Equal(undisturbed, TreeOwners.Bytes(await play.GrowAsync()));
     }
 
     [Theory]
@@ -165,9 +165,9 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.Equal(warns, TreeWarnings.AfterBinning(progress, 1, []) is not []);
     }
 
-    private TreeRunFixture Play(TableTask task, TreeSettings settings, string[] lines)
+    private TreeOwners Play(TableTask task, TreeSettings settings, string[] lines)
     {
-        var play = new TreeRunFixture(Folder, task, settings);
+        var play = new TreeOwners(Folder, task, settings);
         play.Join("a", lines[..100]);
         play.Join("b", lines[100..]);
         return play;

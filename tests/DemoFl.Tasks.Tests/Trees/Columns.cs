@@ -28,7 +28,7 @@ internal static class Columns
     public static double Explained(TemporaryFolder folder, BoostedTrees model, IEnumerable<string> lines)
     {
         using var rows = SchemaRows.Open(folder.Write("fresh.csv", $"x,y\n{string.Join('\n', lines)}\n"), model.Task.Schema);
-        var answers = XgboostReader.Read(TreeRunFixture.Bytes(model)).Answer(rows).ToArray();
+        var answers = XgboostReader.Read(TreeOwners.Bytes(model)).Answer(rows).ToArray();
         double mean = answers.Average(a => a.Target);
         return 1 - (answers.Sum(a => Math.Pow(a.Outputs.Span[0] - a.Target, 2)) / answers.Sum(a => Math.Pow(mean - a.Target, 2)));
     }

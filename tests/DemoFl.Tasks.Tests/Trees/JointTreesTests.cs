@@ -74,11 +74,11 @@ public sealed class JointTreesTests : FolderTests
     {
         string[] lines = Patients.Lines(task, 3000);
         var run = new VerifiedTreeRun(settings.Rounds, isSealed: false);
-        var play = new RoundsFixture(Folder, task, run, source => new VerifiedTreeParty(source, 1, keepsBook: false)).With(lines);
+        var play = new LeadingOwners(Folder, task, run, source => new VerifiedTreeParty(source, 1, keepsBook: false)).With(lines);
         string pooled = play.Write("pooled", lines),
             test = play.Write("fresh", Patients.Lines(task, 2000, seed: 2));
         using var rows = SchemaRows.Open(pooled, task.Schema);
-        var joint = RoundsFixture.ModelOf(await play.RunAsync(run.Begin(task, settings)));
+        var joint = LeadingOwners.ModelOf(await play.RunAsync(run.Begin(task, settings)));
         return (joint, PooledTrees.Grow(task, settings, rows, pooled, threads: 2), test);
     }
 

@@ -28,7 +28,7 @@ public sealed class PlantedPatientTests : FolderTests
     [Fact]
     public async Task Masked_AsDeclared_ShowsValueCategoryAndOutcome()
     {
-        var play = new TreeRunFixture(Folder, Task, Few);
+        var play = new TreeOwners(Folder, Task, Few);
         play.Join("a", Others);
         play.Join("b", [Planted]);
         var progress = TreeState.Of(await play.RunAsync()).Progress;
@@ -47,7 +47,7 @@ public sealed class PlantedPatientTests : FolderTests
         var run = new VerifiedTreeRun(Few.Rounds, isSealed: false);
         var state = await JointAsync(run, Planted);
         Assert.Equal(state.Hash, (await JointAsync(run, Twin)).Hash);
-        Assert.NotNull(RoundsFixture.ModelOf(state).Trees[0][0].Split);
+        Assert.NotNull(LeadingOwners.ModelOf(state).Trees[0][0].Split);
     }
 
     /// <summary>Only noisy sums are stored. At epsilon 1 and delta 1e-5, they may move by 1 / 3.7306 standard deviations in all.</summary>
@@ -55,7 +55,7 @@ public sealed class PlantedPatientTests : FolderTests
     public async Task Private_OverTheWholeRun_DrownsThePatientInOneLeadersNoise()
     {
         var run = PrivateTreeRun.Calibrate(Task, Few with { Rounds = 20 }, new PrivacyBudget(1, 1e-5), leaders: 3)!;
-        var play = new RoundsFixture(Folder, Task, run, source => new PrivateTreeParty(source));
+        var play = new LeadingOwners(Folder, Task, run, source => new PrivateTreeParty(source));
         var state = run.Begin;
         double squares = 0;
         for (int round = 0; round < run.Noise.Rounds; round++)
@@ -70,7 +70,7 @@ public sealed class PlantedPatientTests : FolderTests
     }
 
     private Task<SubjectState> JointAsync(VerifiedTreeRun run, string patient) =>
-        new RoundsFixture(Folder, Task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false))
+        new LeadingOwners(Folder, Task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false))
             .With([.. Others, patient])
             .RunAsync(run.Begin(Task, Few));
 }

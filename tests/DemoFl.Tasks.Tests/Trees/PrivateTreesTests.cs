@@ -75,16 +75,16 @@ public sealed class PrivateTreesTests : FolderTests
         var (run, play) = Start(task, Usual, epsilon: 1);
         var model = TreesFile.GrownIn((await play.With(Patients.Lines(task, 6000)).RunAsync(run.Begin)).Content)!;
         string test = play.Write("test", Patients.Lines(task, 1000, seed: 2));
-        double error = JointTreesTests.ErrorOf(XgboostReader.Read(TreeRunFixture.Bytes(model)), test);
+        double error = JointTreesTests.ErrorOf(XgboostReader.Read(TreeOwners.Bytes(model)), test);
         Assert.InRange(error / JointTreesTests.ErrorOf(model with { Trees = [] }, test), 0, 0.45);
     }
 
     private static TableTask TaskOf(string target) =>
         Patients.WithBounds(new[] { Patients.Sick, Patients.Stage, Patients.Days }.Single(task => task.Target.Name == target));
 
-    private (PrivateTreeRun Run, RoundsFixture Play) Start(TableTask task, TreeSettings settings, double epsilon)
+    private (PrivateTreeRun Run, LeadingOwners Play) Start(TableTask task, TreeSettings settings, double epsilon)
     {
         var run = PrivateTreeRun.Calibrate(task, settings, new PrivacyBudget(epsilon, 1e-5), leaders: 3)!;
-        return (run, new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source)));
+        return (run, new LeadingOwners(Folder, task, run, source => new PrivateTreeParty(source)));
     }
 }

@@ -155,7 +155,7 @@ public sealed class ProtectedBinsTests : FolderTests
         var task = TaskOf(Number(0, 180));
         string[] others = Lines(900, u => 151.19 + (0.04 * u), Band);
         var run = PrivateTreeRun.Calibrate(task, Few with { Rounds = 60 }, new PrivacyBudget(20, 1e-5), leaders: 3)!;
-        var play = new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source)).With(others);
+        var play = new LeadingOwners(Folder, task, run, source => new PrivateTreeParty(source)).With(others);
         var state = await play.RunAsync(run.Begin, rounds: 3);
         List<long[]> sums = [];
         foreach (string row in (string[])["151.19,0", "151.23,1", "3,2", ",-1"])
@@ -172,7 +172,7 @@ public sealed class ProtectedBinsTests : FolderTests
     private async Task<(TreeProgress Trees, string Warnings)> JointAsync(TableTask task, string[] lines, double rate = 1)
     {
         var run = new VerifiedTreeRun(Few.Rounds, isSealed: false);
-        var play = new RoundsFixture(Folder, task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false));
+        var play = new LeadingOwners(Folder, task, run, source => new VerifiedTreeParty(source, Few.MinRows, keepsBook: false));
         var state = await play.With(lines).RunAsync(run.Begin(task, Few with { LearningRate = rate }));
         return (VerifiedTreeRun.TreesOf(new SubjectState(state.Content)).Trees!, play.Warnings);
     }
@@ -185,7 +185,7 @@ public sealed class ProtectedBinsTests : FolderTests
             new PrivacyBudget(2, 1e-5),
             leaders: 3
         )!;
-        var play = new RoundsFixture(Folder, task, run, source => new PrivateTreeParty(source));
+        var play = new LeadingOwners(Folder, task, run, source => new PrivateTreeParty(source));
         return (TreesFile.GrownIn((await play.With(lines).RunAsync(run.Begin)).Content)!, play.Warnings);
     }
 }

@@ -28,7 +28,7 @@ public sealed class RowDrawTests : FolderTests
     public async Task Draws_OfEqualRows_AreIndependent(int sites, double heldOut, double share)
     {
         string[] lines = Lines(1024);
-        var play = new TreeRunFixture(
+        var play = new TreeOwners(
             Folder,
             Task,
             new TreeSettings
@@ -64,8 +64,8 @@ public sealed class RowDrawTests : FolderTests
             Depth = 2,
             RowShare = 0.7,
         };
-        var first = new TreeRunFixture(Folder, Task, settings);
-        var second = new TreeRunFixture(Folder, Task, settings);
+        var first = new TreeOwners(Folder, Task, settings);
+        var second = new TreeOwners(Folder, Task, settings);
         first.Join("a", lines[..200]);
         first.Join("b", lines[200..]);
         second.Join("c", lines[..200].Order());
@@ -80,7 +80,7 @@ public sealed class RowDrawTests : FolderTests
     public async Task Draws_AfterARowIsAppended_StayForAllButItsEquals()
     {
         var task = Columns.TaskOf(new SchemaField("x", FieldType.Number), -1e30, 1e30);
-        var play = new TreeRunFixture(Folder, task, new TreeSettings { Rounds = 1, Depth = 1 });
+        var play = new TreeOwners(Folder, task, new TreeSettings { Rounds = 1, Depth = 1 });
         play.Join("a", Columns.Lines(300, u => u, Columns.Band));
         var progress = TreeState.Of(await play.RunAsync()).Progress;
 

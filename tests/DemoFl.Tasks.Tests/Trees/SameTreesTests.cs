@@ -21,9 +21,9 @@ public sealed class SameTreesTests : FolderTests
     public async Task Grow_RowsOfThreeOwners_IsAsIfOneHadThem(string target)
     {
         var (task, lines) = Of(target);
-        var play = new TreeRunFixture(Folder, task, Few with { RowShare = 0.8, ColumnShare = 0.7 });
+        var play = new TreeOwners(Folder, task, Few with { RowShare = 0.8, ColumnShare = 0.7 });
         JoinThree(play, lines);
-        Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(await play.GrowAsync()));
+        Assert.Equal(play.Pooled(lines), TreeOwners.Bytes(await play.GrowAsync()));
     }
 
     /// <summary>A restart loses the parent histograms, so both siblings are aggregated instead of only the smaller.</summary>
@@ -32,14 +32,13 @@ public sealed class SameTreesTests : FolderTests
     public async Task Grow_CoordinatorComesBackBetweenAnyRounds_IsTheSame(string target)
     {
         var (task, lines) = Of(target);
-        var play = new TreeRunFixture(Folder, task, Few);
+        var play = new TreeOwners(Folder, task, Few);
         JoinThree(play, lines);
-        byte[] undisturbed = TreeRunFixture.Bytes(await play.GrowAsync());
+        byte[] undisturbed = TreeOwners.Bytes(await play.GrowAsync());
         int length = play.Seen.Sum(s => s.Length);
 
-        play.Seen.Clear();
         play.Between = state => new SubjectState(state.Content);
-        Assert.Equal(undisturbed, TreeRunFixture.Bytes(await play.GrowAsync()));
+        Assert.Equal(undisturbed, TreeOwners.Bytes(await play.GrowAsync()));
         Assert.True(play.Seen.Sum(s => s.Length) > length);
     }
 
@@ -47,9 +46,9 @@ public sealed class SameTreesTests : FolderTests
     public async Task Grow_PartyComesBackInEachRound_IsTheSame()
     {
         var (task, lines) = Of("sick");
-        var play = new TreeRunFixture(Folder, task, Few);
+        var play = new TreeOwners(Folder, task, Few);
         JoinThree(play, lines);
-        byte[] undisturbed = TreeRunFixture.Bytes(await play.GrowAsync());
+        byte[] undisturbed = TreeOwners.Bytes(await play.GrowAsync());
 
         int round = 0;
         play.Between = state =>
@@ -57,7 +56,7 @@ public sealed class SameTreesTests : FolderTests
             play.Restart(round++ % 3);
             return state;
         };
-        Assert.Equal(undisturbed, TreeRunFixture.Bytes(await play.GrowAsync()));
+        Assert.Equal(undisturbed, TreeOwners.Bytes(await play.GrowAsync()));
     }
 
     /// <summary>A stored run must resume to the same trees, so the digests are fixed.</summary>
@@ -71,7 +70,7 @@ public sealed class SameTreesTests : FolderTests
         var task = Of(target).Task;
         string[] lines = Patients.Lines(task, 25_001);
         var settings = Few with { Depth = 7, RowShare = 0.8, ColumnShare = 0.7, Bins = bins, Lambda = lambda, Alpha = alpha, Patience = 2 };
-        var play = new TreeRunFixture(Folder, task, settings);
+        var play = new TreeOwners(Folder, task, settings);
         byte[] model = play.Pooled(lines, threads: 1);
         Assert.Equal(digest, Protocol.Hash256.Of(model).ToString()[..16]);
         Assert.Equal(model, play.Pooled(lines.Reverse(), threads: 3));
@@ -83,7 +82,7 @@ public sealed class SameTreesTests : FolderTests
     {
         var task = Of("sick").Task;
         string[] lines = Patients.Lines(task, 132_000);
-        var play = new TreeRunFixture(Folder, task, Few with { Rounds = 2 });
+        var play = new TreeOwners(Folder, task, Few with { Rounds = 2 });
         Assert.True(new Workers(threads: 1).PiecesOf(lines.Length) > 1);
         Assert.Equal(play.Pooled(lines, threads: 3), play.Pooled(lines, threads: 1));
     }
@@ -92,10 +91,10 @@ public sealed class SameTreesTests : FolderTests
     public async Task Grow_OwnerWithoutATarget_AddsNothing()
     {
         var (task, lines) = Of("sick");
-        var play = new TreeRunFixture(Folder, task, Few);
+        var play = new TreeOwners(Folder, task, Few);
         JoinThree(play, lines);
         play.Join("d", ["50,1,a,no,"]);
-        Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(await play.GrowAsync()));
+        Assert.Equal(play.Pooled(lines), TreeOwners.Bytes(await play.GrowAsync()));
     }
 
     private static (TableTask Task, string[] Lines) Of(string target)
@@ -110,7 +109,7 @@ public sealed class SameTreesTests : FolderTests
         return (task, [.. Patients.Lines(task, 900).Distinct()]);
     }
 
-    private static void JoinThree(TreeRunFixture play, string[] lines)
+    private static void JoinThree(TreeOwners play, string[] lines)
     {
         play.Join("a", lines[..100]);
         play.Join("b", lines[100..700]);

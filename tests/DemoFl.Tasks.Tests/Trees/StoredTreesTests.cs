@@ -71,7 +71,7 @@ public sealed class StoredTreesTests : FolderTests
             _ => new PrivateTreeParty(NoDataset),
         };
         var order = new SubjectOrder(default, new Round(1), new(subject, default, 1), Layout.Rotating, [], 3, default, default);
-        var content = new GivenContent(StateOf(name).Content, new RoundsFixture.FakeNode(1));
+        var content = new GivenContent(StateOf(name).Content, new LeadingOwners.FakeNode(1));
 
         await Assert.ThrowsAsync<InvalidDataException>(() => party.AnswerAsync(order, content, default));
 
@@ -81,7 +81,7 @@ public sealed class StoredTreesTests : FolderTests
     [Fact]
     public async Task Run_ExactTreesOfRelease8_EndWithTheSameModel()
     {
-        var play = new TreeRunFixture(Folder, Sick, new TreeSettings { Rounds = Rounds });
+        var play = new TreeOwners(Folder, Sick, new TreeSettings { Rounds = Rounds });
         play.Join("a", Lines[..100]);
         play.Join("b", Lines[100..]);
 
@@ -92,7 +92,7 @@ public sealed class StoredTreesTests : FolderTests
     public async Task Run_CoopetitiveTreesOfRelease8_EndWithTheSameModel()
     {
         var run = new StoredTreeRun(new VerifiedTreeRun(Rounds, isSealed: false));
-        var play = new RoundsFixture(Folder, Sick, run, source => new VerifiedTreeParty(source, keepsBook: false)).With(Lines);
+        var play = new LeadingOwners(Folder, Sick, run, source => new VerifiedTreeParty(source, keepsBook: false)).With(Lines);
 
         Assert.Equal("b24ef2a886a6b0e2", DigestOf(await play.RunAsync(StateOf("coopetitive-release-8"))));
     }
@@ -101,7 +101,7 @@ public sealed class StoredTreesTests : FolderTests
     public void Read_AModelWithTheNoteOfRelease8BeforeItsTask_HasItsTask()
     {
         using var file = new MemoryStream();
-        XgboostFile.Write(RoundsFixture.ModelOf(StateOf("exact-release-8")), file, isBinary: false);
+        XgboostFile.Write(LeadingOwners.ModelOf(StateOf("exact-release-8")), file, isBinary: false);
         string json = Encoding.UTF8.GetString(file.ToArray());
         const string Attribute = "\"demofl_table\":\"";
         string noted = json.Replace(Attribute, $"{Attribute}needs DemoFl release 4 or later: ", StringComparison.Ordinal);
@@ -113,5 +113,5 @@ public sealed class StoredTreesTests : FolderTests
     private static SubjectState StateOf(string name) =>
         new(File.ReadAllBytes(Path.Combine(Repository.Root, "tests", "DemoFl.Tasks.Tests", "Trees", "Stored", $"{name}.state")));
 
-    private static string DigestOf(SubjectState state) => Hash256.Of(TreeRunFixture.Bytes(RoundsFixture.ModelOf(state))).ToString()[..16];
+    private static string DigestOf(SubjectState state) => Hash256.Of(TreeOwners.Bytes(LeadingOwners.ModelOf(state))).ToString()[..16];
 }

@@ -89,7 +89,7 @@ public sealed class TreeDisclosureTests : FolderTests
     public async Task Run_WithRowWeights_IsRefusedByAnOwnerWhoKeepsADisclosureLog()
     {
         var schema = new TableSchema([new SchemaField("w", FieldType.Number) { Minimum = 0, Maximum = 1 }]);
-        var play = new TreeRunFixture(Folder, Patients.Sick, Few with { RowWeights = RowWeights.Of(schema, "w").Text });
+        var play = new TreeOwners(Folder, Patients.Sick, Few with { RowWeights = RowWeights.Of(schema, "w").Text });
         play.Join("a", Lines[..300], keepsBook: true);
 
         var refusal = await Assert.ThrowsAsync<NoAnswerException>(play.GrowAsync);
@@ -101,7 +101,7 @@ public sealed class TreeDisclosureTests : FolderTests
     [Fact]
     public async Task Run_WithSmallerLeavesThanAnOwnerAllows_IsRefused()
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, Few with { MinRows = 5 });
+        var play = new TreeOwners(Folder, Patients.Sick, Few with { MinRows = 5 });
         play.Join("a", Lines[..400]);
         play.Join("careful", Lines[400..], least: SmallestCount.Usual);
         Assert.Contains("--min-rows 10", (await Assert.ThrowsAsync<NoAnswerException>(play.GrowAsync)).Message, StringComparison.Ordinal);
@@ -111,7 +111,7 @@ public sealed class TreeDisclosureTests : FolderTests
     [Fact]
     public async Task Model_OfATask_TellsOfNoSmallLeaf()
     {
-        var play = new TreeRunFixture(Folder, Patients.Days, Few with { Depth = 6 });
+        var play = new TreeOwners(Folder, Patients.Days, Few with { Depth = 6 });
         play.Join("a", Patients.Lines(Patients.Days, 500));
         play.Join("b", Patients.Lines(Patients.Days, 400, seed: 2));
         var model = await play.GrowAsync();
@@ -126,9 +126,9 @@ public sealed class TreeDisclosureTests : FolderTests
         });
     }
 
-    private TreeRunFixture Three(bool keepsBook)
+    private TreeOwners Three(bool keepsBook)
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, Few);
+        var play = new TreeOwners(Folder, Patients.Sick, Few);
         play.Join("a", Lines[..300], keepsBook: keepsBook);
         play.Join("b", Lines[300..600], keepsBook: keepsBook);
         play.Join("c", Lines[600..], keepsBook: keepsBook);

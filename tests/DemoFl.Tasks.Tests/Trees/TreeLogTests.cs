@@ -9,7 +9,7 @@ public sealed class TreeLogTests : FolderTests
     [Fact]
     public async Task Read_AnyByteAltered_IsARunOrSaysThatItIsNone()
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 3 });
+        var play = new TreeOwners(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 3 });
         string[] lines = Patients.Lines(Patients.Sick, 300);
         play.Join("a", lines[..100]);
         play.Join("b", lines[100..]);
@@ -58,7 +58,7 @@ public sealed class TreeLogTests : FolderTests
     [Fact]
     public async Task Take_RoundsOfALongRun_DoNotCopyTheLog()
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, new TreeSettings { Rounds = 1 });
+        var play = new TreeOwners(Folder, Patients.Sick, new TreeSettings { Rounds = 1 });
         play.Join("a", Patients.Lines(Patients.Sick, 300));
         var grown = TreeState.Of(await play.RunAsync());
         byte[] longLog = [.. grown.Content.Span, .. new byte[1 << 20]];
@@ -80,7 +80,7 @@ public sealed class TreeLogTests : FolderTests
     [Fact]
     public async Task Run_ATableIsChangedWhileItsNodeIsAway_SaysSo()
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 4 });
+        var play = new TreeOwners(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 4 });
         string[] lines = Patients.Lines(Patients.Sick, 600);
         play.Join("a", lines[..200]);
         string path = play.Join("b", lines[200..]);

@@ -30,8 +30,8 @@ public sealed class TreeRunTests : FolderTests
         var more = Play(Patients.Sick, Few with { Rounds = 7 });
         var state = await some.RunAsync();
         Assert.IsType<NextStep.End>(new TreeRun(Few.Rounds).Next(state));
-        byte[] wanted = TreeRunFixture.Bytes(await more.GrowAsync());
-        Assert.Equal(wanted, TreeRunFixture.Bytes(TreeRun.ModelOf(await more.RunAsync(state))));
+        byte[] wanted = TreeOwners.Bytes(await more.GrowAsync());
+        Assert.Equal(wanted, TreeOwners.Bytes(TreeRun.ModelOf(await more.RunAsync(state))));
     }
 
     /// <summary>Early stopping: noisy labels make the model overfit after some rounds.</summary>
@@ -54,7 +54,7 @@ public sealed class TreeRunTests : FolderTests
             HeldOut = 0.3,
             Patience = 5,
         };
-        var play = new TreeRunFixture(Folder, Patients.Sick, settings);
+        var play = new TreeOwners(Folder, Patients.Sick, settings);
         play.Join("a", lines[..300]);
         play.Join("b", lines[300..]);
         var state = await play.RunAsync();
@@ -73,7 +73,7 @@ public sealed class TreeRunTests : FolderTests
     [Fact]
     public async Task Run_OfTablesWithTooFewRows_SaysSo()
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, Few);
+        var play = new TreeOwners(Folder, Patients.Sick, Few);
         play.Join("a", Patients.Lines(Patients.Sick, 20));
         play.Join("b", Patients.Lines(Patients.Sick, 19));
         Assert.Contains(
@@ -94,9 +94,9 @@ public sealed class TreeRunTests : FolderTests
         );
     }
 
-    private TreeRunFixture Play(TableTask task, TreeSettings settings)
+    private TreeOwners Play(TableTask task, TreeSettings settings)
     {
-        var play = new TreeRunFixture(Folder, task, settings);
+        var play = new TreeOwners(Folder, task, settings);
         string[] lines = Patients.Lines(task, 900);
         play.Join("a", lines[..200]);
         play.Join("b", lines[200..]);

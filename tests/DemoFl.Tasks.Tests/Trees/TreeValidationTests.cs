@@ -100,14 +100,14 @@ public sealed class TreeValidationTests : FolderTests
             HeldOut = 0.3,
             Patience = 2,
         };
-        var play = new TreeRunFixture(Folder, Patients.Sick, settings);
+        var play = new TreeOwners(Folder, Patients.Sick, settings);
         string[] lines = Patients.Lines(Patients.Sick, 600);
         play.Join("a", lines[..300]);
         play.Join("b", lines[300..]);
         var stopped = TreeState.Of(await play.RunAsync()).Progress;
         Assert.InRange(stopped.BestRound, 1, stopped.Round - 2);
 
-        var shorter = new TreeRunFixture(Folder, Patients.Sick, settings with { Rounds = stopped.BestRound });
+        var shorter = new TreeOwners(Folder, Patients.Sick, settings with { Rounds = stopped.BestRound });
         shorter.Join("a", lines[..300]);
         shorter.Join("b", lines[300..]);
         shorter.Between = state =>

@@ -25,8 +25,8 @@ public sealed class TreeViewTests : FolderTests
         for (int round = 0; round < one.Seen.Count; round++)
         {
             Assert.Equal(one.Seen[round].Sum, other.Seen[round].Sum);
-            var before = one.Answers[round];
-            var after = other.Answers[round];
+            var before = one.Answers[round].ToArray();
+            var after = other.Answers[round].ToArray();
             Assert.NotEqual(before[0].ToBytes(), after[0].ToBytes());
 
             var table = new TableShares(new SeededShares(7));
@@ -49,9 +49,9 @@ public sealed class TreeViewTests : FolderTests
     private static byte[] ViewOf(PartyInput[] inputs, TableShares shares) =>
         [.. new MaskedRound(inputs, Slots, shares).View([0, 2], [2]).SelectMany(seen => seen.ToBytes())];
 
-    private async Task<TreeRunFixture> RunAsync(string[] first, string[] second, string[] corrupt)
+    private async Task<TreeOwners> RunAsync(string[] first, string[] second, string[] corrupt)
     {
-        var play = new TreeRunFixture(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 3 });
+        var play = new TreeOwners(Folder, Patients.Sick, new TreeSettings { Rounds = 2, Depth = 3 });
         play.Join("x", first);
         play.Join("y", second);
         play.Join("z", corrupt);

@@ -39,7 +39,7 @@ public sealed class VerifiedTreesTests : FolderTests
             Replace(state, 0, JointProgress.Begin(Patients.Sick, Few with { LearningRate = 50 })),
             SignedBy(play.Nodes[0], play.Nodes[1]),
             SignedBy(play.Nodes[0], play.Nodes[1], play.Nodes[1]),
-            SignedBy(play.Nodes[0], play.Nodes[1], new RoundsFixture.FakeNode(9)),
+            SignedBy(play.Nodes[0], play.Nodes[1], new LeadingOwners.FakeNode(9)),
         ];
         foreach (var forgery in forgeries)
         {
@@ -58,7 +58,7 @@ public sealed class VerifiedTreesTests : FolderTests
     public async Task Leaf_AtTheRoot_IsRevealedOnlyWithEnoughRows(int rows, bool isRevealed)
     {
         var (play, begin) = Start(Few);
-        var model = RoundsFixture.ModelOf(await play.With(Enumerable.Repeat("50,1,a,no,yes", rows)).RunAsync(begin));
+        var model = LeadingOwners.ModelOf(await play.With(Enumerable.Repeat("50,1,a,no,yes", rows)).RunAsync(begin));
         Assert.Equal(isRevealed, Assert.Single(model.Trees[0]).Value != 0);
     }
 
@@ -69,7 +69,7 @@ public sealed class VerifiedTreesTests : FolderTests
         var young = Enumerable.Repeat("20,1,a,no,no", 30);
         var old = Enumerable.Repeat("80,1,a,no,yes", 30);
         var state = await play.With([.. young, .. old]).RunAsync(begin, rounds: 4);
-        var tree = RoundsFixture.ModelOf(await play.With([.. young, .. old.Take(1)]).RunAsync(state)).Trees[0];
+        var tree = LeadingOwners.ModelOf(await play.With([.. young, .. old.Take(1)]).RunAsync(state)).Trees[0];
         Assert.Equal((-1, 0), (Math.Sign(tree[1].Value), Math.Sign(tree[2].Value)));
     }
 
@@ -97,7 +97,7 @@ public sealed class VerifiedTreesTests : FolderTests
     public async Task Run_AgainWithOnePatientMore_IsRefusedInItsFirstRound()
     {
         var run = new VerifiedTreeRun(1, isSealed: false);
-        var play = new RoundsFixture(Folder, Patients.Sick, run, source => new VerifiedTreeParty(source));
+        var play = new LeadingOwners(Folder, Patients.Sick, run, source => new VerifiedTreeParty(source));
         var begin = run.Begin(Patients.Sick, Few);
 
         // A roll call reveals nothing, so it binds nobody.
@@ -116,11 +116,11 @@ public sealed class VerifiedTreesTests : FolderTests
         Assert.All(play.Nodes, node => Assert.Single(node.Model!.Trees));
         state = await play.With(Lines).RunAsync(new SubjectState(state.Content));
 
-        byte[] expected = TreeRunFixture.Bytes(RoundsFixture.ModelOf(known));
-        Assert.All(play.Nodes, node => Assert.Equal(expected, TreeRunFixture.Bytes(node.Model!)));
+        byte[] expected = TreeOwners.Bytes(LeadingOwners.ModelOf(known));
+        Assert.All(play.Nodes, node => Assert.Equal(expected, TreeOwners.Bytes(node.Model!)));
         Assert.Contains(
             "encrypted",
-            Assert.Throws<InvalidDataException>(() => RoundsFixture.ModelOf(state)).Message,
+            Assert.Throws<InvalidDataException>(() => LeadingOwners.ModelOf(state)).Message,
             StringComparison.Ordinal
         );
 
@@ -130,7 +130,7 @@ public sealed class VerifiedTreesTests : FolderTests
         var context = EntryOf(state, 1).HashAfter(VerifiedView.Of(default, begin.Content, play.Nodes[0], null).Head);
         long[] DecryptAs(IPartyNode node) => new ModelKey(node, context, stored[..ModelKey.Words]).Decrypt(EntryOf(state, 3).Values);
         Assert.Equal(EntryOf(known, 2).Values, DecryptAs(play.Nodes[0]));
-        Assert.ThrowsAny<CryptographicException>(() => DecryptAs(new RoundsFixture.FakeNode(9)));
+        Assert.ThrowsAny<CryptographicException>(() => DecryptAs(new LeadingOwners.FakeNode(9)));
         await AssertRefusedAsync("whether the server gets the model", play.SumAsync(openBegin));
     }
 
@@ -146,9 +146,9 @@ public sealed class VerifiedTreesTests : FolderTests
     private static SubjectState Replace(SubjectState state, int line, byte[] other) =>
         new(LinesOf(state).SelectMany((text, i) => i == line ? other : Encoding.UTF8.GetBytes(text + "\n")).ToArray());
 
-    private (RoundsFixture Play, SubjectState Begin) Start(TreeSettings settings, bool isSealed = false)
+    private (LeadingOwners Play, SubjectState Begin) Start(TreeSettings settings, bool isSealed = false)
     {
         var run = new VerifiedTreeRun(settings.Rounds, isSealed);
-        return (new RoundsFixture(Folder, Patients.Sick, run, Party).With(Lines), run.Begin(Patients.Sick, settings));
+        return (new LeadingOwners(Folder, Patients.Sick, run, Party).With(Lines), run.Begin(Patients.Sick, settings));
     }
 }

@@ -4,12 +4,11 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
 using DemoFl.Rounds;
-using DemoFl.Sharing;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Tests.Levels;
 
-/// <summary>Sites with files and disclosure logs, and a server that sums their answers without a network or noise.</summary>
+/// <summary>Sites' tables and disclosure logs, and the questions that a <see cref="DirectFederation"/> asks of them.</summary>
 internal sealed class Hospitals
 {
     public const string Schema = """
@@ -68,11 +67,14 @@ internal sealed class Hospitals
     /// <summary>Whether the owners accept level audited, and so are asked about no filter, reading or finding of the linear test.</summary>
     public bool IsAudited { get; set; }
 
-    /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
-    public List<(long[] Sum, SubjectState State)> Seen { get; } = [];
+    /// <summary>The last job's rounds.</summary>
+    public List<PlayedRound> Seen { get; } = [];
 
     /// <summary>The last job's answers that were not blank.</summary>
     public int Answers { get; private set; }
+
+    /// <summary>A site's id, as the stored states and logs of earlier releases have it.</summary>
+    public static NodeId IdOf(int site) => new(Hash256.Of([(byte)site]));
 
     public LoggedQuestion[] QuestionsAt(int site) => QuestionLog.Read(SourceOf(site).Book);
 
@@ -101,75 +103,76 @@ internal sealed class Hospitals
         var values = ValuesOf(job);
         var made = JobFactory.Make(values);
         made = IsLocalRun ? made with { Subject = made.Subject!.ForLocalRun() } : made;
-        var parties = Rows.Select((_, site) => HandlersOf(SourceOf(site), site)).ToArray();
-        var state = stored ?? made.Begin!;
-        Seen.Clear();
-        Answers = 0;
-        _run = new RunId(_run.Value + 1);
-        while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        var sites = NewSites();
+        for (int site = 0; site < Rows.Count; site++)
         {
-            var terms = question.Terms;
-            var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
-            Assert.InRange(order.Length, 1, made.Parameters.Length);
-            var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
-            state = Tamper(made.About.Take(state, order, sum).State);
-            Seen.Add((sum.Integers(), state));
+            sites.Join(site, HandlersOf(SourceOf(site), site));
         }
 
-        return made.About.Next(state) is NextStep.End { Succeeded: false } end
-            ? throw new NoAnswerException(end.Reason)
-            : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+        Answers = 0;
+        var federation = NextRun(made, sites, Tamper, subject);
+        return ResultOf(values, await federation.FinishAsync(stored ?? made.Begin!));
     }
+
+    /// <summary>Prepares a job's run on these sites, with a new id. Its rounds replace <see cref="Seen"/>.</summary>
+    public DirectFederation NextRun(Job job, DirectSites sites, Func<SubjectState, SubjectState>? tamper = null, string? subject = null)
+    {
+        Seen.Clear();
+        sites.StoredIdOf = IdOf;
+        _run = new RunId(_run.Value + 1);
+        return new DirectFederation(job.About)
+        {
+            Sites = sites,
+            Rules = DirectFederation.QueryRules with { Run = _run },
+            LongestAnswer = job.Parameters.Length,
+            Subject = subject,
+            Tamper = tamper ?? (state => state),
+            Rounds = Seen,
+        };
+    }
+
+    public TaskResult ResultOf(JobValues job, SubjectState last) =>
+        ((QueryTask)job.Task).Result(_folder.Write("last.state", last.Content.ToArray()));
 
     /// <summary>Has every site answer the first round of trees.</summary>
     public async Task BeginAsync(string job)
     {
         var made = JobFactory.Make(ValuesOf(job));
         var question = (SubjectQuestion)((NextStep.Ask)made.About.Next(made.Begin!)).Question;
-        _run = new RunId(_run.Value + 1);
-        var order = OrderOf(question.Terms);
-        foreach (var source in Rows.Select((_, site) => SourceOf(site)))
+        var sites = new DirectSites();
+        for (int site = 0; site < Rows.Count; site++)
         {
+            var source = SourceOf(site);
             var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBooks) { Filter = made.Table!.FilterText };
-            var party = TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset)[order.Terms.Subject];
-            await party.AnswerAsync(order, new Broadcast(made.Begin!), default);
+            sites.Join(site, TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset));
         }
+
+        _run = new RunId(_run.Value + 1);
+        await sites.SumAsync(OrderOf(question.Terms), made.Begin!);
     }
 
     public async Task<string> RefusalAsync(string job, string? subject = null) =>
         (await Assert.ThrowsAsync<NoAnswerException>(() => AskAsync(job, subject))).Message;
 
     public SubjectOrder OrderOf(SubjectTerms terms, int dropouts = 0) =>
-        new(
-            _run,
-            new Round(1),
-            terms,
-            Layout.Masked,
-            [.. Rows.Select((_, site) => new NodeId(Hash256.Of([(byte)site])))],
-            Rows.Count - dropouts,
-            default,
-            default
-        );
+        new(_run, new Round(1), terms, Layout.Masked, [.. Rows.Select((_, site) => IdOf(site))], Rows.Count - dropouts, default, default);
 
-    public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
-    {
-        var sum = new RingVector(RingWidth.Bits64, order.Length);
-        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-        using var round = new CancellationTokenSource();
-        foreach (var (site, party) in parties.Index())
+    public Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state) =>
+        NewSites([.. parties]).SumAsync(order, state);
+
+    /// <summary>The recorded logs of release 3 list the ids by site.</summary>
+    private DirectSites NewSites(params IPartySubject[] parties) =>
+        new(parties)
         {
-            IRoundContent content = Consents is null ? new Broadcast(state) : new SigningNode(state, order.Participants[site]);
-            var vector = new RingVector(RingWidth.Bits64, order.Length);
-            var answer = await party.AnswerAsync(order, content, round.Token);
-            Assert.False(Declarations.Of(order).LacksEntry(answer));
-            answer.Write(vector, lanes);
-            sum.Add(vector);
-            Answers += answer is BlankAnswer ? 0 : 1;
-        }
+            ContentAt = Consents is null ? null : SigningNode.At,
+            Intercept = CountAnswer,
+            KeepsSiteOrder = true,
+        };
 
-        // A node cancels each round when it ends, so a party must not keep the token.
-        await round.CancelAsync();
-        return new RoundSum(Rows.Count, sum, lanes, []);
+    private PartyAnswer CountAnswer(int site, RoundOrder order, PartyAnswer answer)
+    {
+        Answers += answer is BlankAnswer ? 0 : 1;
+        return answer;
     }
 
     private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, int site) =>
@@ -186,12 +189,4 @@ internal sealed class Hospitals
                 Owner = new SiteOwner($"site-{site}") { Consents = Consents?[site] },
             }
         );
-
-    public sealed class Broadcast(SubjectState state) : IRoundContent
-    {
-        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
-
-        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
-            throw new NotSupportedException();
-    }
 }

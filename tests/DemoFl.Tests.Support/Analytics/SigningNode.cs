@@ -12,6 +12,8 @@ internal sealed class SigningNode(SubjectState state, NodeId id) : INodeContent,
 
     public NodeId Id => id;
 
+    public static IRoundContent At(int site, SubjectState state) => new SigningNode(state, Hospitals.IdOf(site));
+
     public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
 
     public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>

@@ -232,7 +232,7 @@ public sealed class FilterGuardTests : FolderTests
         return handlers[terms.Subject].AnswerAsync(OrderOf(terms), new Broadcast(job.Begin!.Content), default);
     }
 
-    internal sealed class Broadcast(ReadOnlyMemory<byte> content) : INodeContent
+    private sealed class Broadcast(ReadOnlyMemory<byte> content) : INodeContent
     {
         /// <summary>No first round signs or verifies anything.</summary>
         public IPartyNode Node => null!;

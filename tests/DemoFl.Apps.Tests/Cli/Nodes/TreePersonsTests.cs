@@ -1,4 +1,3 @@
-using DemoFl.Protocol;
 using DemoFl.Rounds;
 using DemoFl.Trees;
 
@@ -125,14 +124,8 @@ public sealed class TreePersonsTests : VisitsTests
     private async Task<SubjectState> RunAsync(Relay.Job job, SubjectState? state = null, int rounds = int.MaxValue, bool keepsBook = false)
     {
         var party = new TreeParty(() => Source.TableOf(0), keepsBook: keepsBook);
-        state ??= job.Begin!;
-        for (; rounds > 0 && job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question }; rounds--)
-        {
-            var order = new SubjectOrder(default, new Round(1), question.Terms, Layout.Masked, [default], 1, default, default);
-            var answer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
-            state = job.About.Take(state, order, SumOf(order, answer)).State;
-        }
-
-        return state;
+        var federation = new DirectFederation(job.About) { Sites = new([party]) };
+        await federation.RunAsync(state ?? job.Begin!, rounds);
+        return federation.State;
     }
 }

@@ -97,22 +97,18 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         var job = JobOf(target, "task=trees", "rounds=2", "max-depth=2", "held-out=0.3");
         var table = Datasets.TableOf($"csv:{Folder.Write("t.csv", SampleJobs.Table)}", DatasetLimits.None);
         var party = new TreeParty(() => table);
-        var state = job.Begin!;
-        while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        var federation = new DirectFederation(job.About) { Sites = new([party]), Reveal = AssertRoundIsDeclared };
+
+        var last = await federation.FinishAsync(job.Begin!);
+
+        Assert.Equal(2, TreeState.Of(last).Progress.Qualities[^1].Rounds);
+
+        Task<RoundSum> AssertRoundIsDeclared(RoundOrder order, SubjectState state, RoundSum sum)
         {
-            var terms = question.Terms;
-            var order = new SubjectOrder(default, new Round(1), terms, Layout.Masked, [new NodeId(Hash256.Of([1]))], 1, default, default);
-            var sections = SectionsOf(TreeState.Of(state)).ToArray();
-            AssertDeclared(terms.Subject, terms.Length, sections);
-
-            var sum = new RingVector(RingWidth.Bits64, terms.Length);
-            var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-            (await party.AnswerAsync(order, new Broadcast(state), default)).Write(sum, lanes);
-            Assert.All(Enumerable.Range(0, Lanes.Count), lane => Assert.Equal(0, lanes.SignedAt(lane)));
-            state = job.About.Take(state, order, new RoundSum(1, sum, lanes, [])).State;
+            AssertDeclared(((SubjectOrder)order).Terms.Subject, order.Length, [.. SectionsOf(TreeState.Of(state))]);
+            Assert.All(Enumerable.Range(0, Lanes.Count), lane => Assert.Equal(0, sum.Lanes!.SignedAt(lane)));
+            return Task.FromResult(sum);
         }
-
-        Assert.Equal(2, TreeState.Of(state).Progress.Qualities[^1].Rounds);
     }
 
     [Fact]
@@ -293,13 +289,5 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     {
         string schema = SampleJobs.Schema.Replace("\"target\": \"died\"", $"\"target\": \"{target}\"", StringComparison.Ordinal);
         return JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("schema.json", schema)}", .. settings]));
-    }
-
-    private sealed class Broadcast(SubjectState state) : IRoundContent
-    {
-        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
-
-        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
-            throw new NotSupportedException();
     }
 }

@@ -9,7 +9,6 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
 using DemoFl.Rounds;
-using DemoFl.Sharing;
 
 namespace DemoFl.Analytics.Tests.Audit;
 
@@ -22,7 +21,7 @@ internal sealed class ProjectSites
     private readonly Hospitals _hospitals;
     private readonly ProjectTerms _terms;
     private readonly OwnerTableSource[] _tables;
-    private RunId _run;
+    private PartyAnswer? _lastAnswer;
 
     public ProjectSites(TemporaryFolder folder, Hospitals hospitals, Risk risk, params string[] terms)
     {
@@ -113,26 +112,16 @@ internal sealed class ProjectSites
     private async Task<TaskResult> AttemptAsync(string question)
     {
         var values = ValuesOf(question);
-        var (job, parties) = Join(values);
-        var state = job.Begin!;
-        while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion asked })
-        {
-            Assert.InRange(asked.Terms.Length, 1, job.Parameters.Length);
-            var (order, sum) = await SumAsync(parties, asked.Terms, state);
-            state = Tamper(job.About.Take(state, order, sum).State);
-        }
-
-        return job.About.Next(state) is NextStep.End { Succeeded: false } end
-            ? throw new NoAnswerException(end.Reason)
-            : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+        var (job, federation) = Join(values);
+        return _hospitals.ResultOf(values, await federation.FinishAsync(job.Begin!));
     }
 
     /// <summary>Has every site answer the first round of trees.</summary>
     public async Task BeginAsync(string question)
     {
-        var (job, parties) = Join(ValuesOf(question));
+        var (job, federation) = Join(ValuesOf(question));
         var asked = (SubjectQuestion)((NextStep.Ask)job.About.Next(job.Begin!)).Question;
-        await SumAsync(parties, asked.Terms, job.Begin!);
+        await federation.Sites.SumAsync(federation.Sites.OrderOf(asked.Terms) with { Run = federation.Rules.Run }, job.Begin!);
     }
 
     /// <summary>As a node does when it joins, the project approves the plan in place of the owner.</summary>
@@ -154,11 +143,23 @@ internal sealed class ProjectSites
     private JobValues ValuesOf(string question) =>
         _hospitals.ValuesOf($"{question} | sites={string.Join(',', Names)} | project={_folder["project.json"]}");
 
-    private (Relay.Job Job, Dictionary<string, IPartySubject>[] Parties) Join(JobValues values)
+    private (Relay.Job Job, DirectFederation Federation) Join(JobValues values)
     {
         var job = JobFactory.Make(values);
-        _run = new RunId(_run.Value + 1);
-        return job.Description.Objection is { } objection ? throw new NoAnswerException(objection) : (job, [.. _tables.Select(HandlersAt)]);
+        if (job.Description.Objection is { } objection)
+        {
+            throw new NoAnswerException(objection);
+        }
+
+        var sites = new DirectSites { ContentAt = SigningNode.At };
+        var federation = _hospitals.NextRun(job, sites, state => Tamper(state));
+        foreach (var (site, table) in _tables.Index())
+        {
+            var handlers = HandlersAt(table, site);
+            sites.Join(site, order => Timed(handlers[((SubjectOrder)order).Terms.Subject], site, sites.State));
+        }
+
+        return (job, federation);
 
         Dictionary<string, IPartySubject> HandlersAt(OwnerTableSource table, int site)
         {
@@ -168,7 +169,10 @@ internal sealed class ProjectSites
                 Filter = job.Table?.FilterText,
                 Owner = new(Names[site]) { Consents = _hospitals.Consents?[site] },
                 Plan = planned is null ? null : new PlanOffer(planned, Names[site]) { NeedsApproval = site == 0 || !MirrorsFirstSite },
-                Gate = new() { Project = new ProjectGrant(_terms, () => table.Place, new($"{_run}", "", "", ""), TimeProvider.System) },
+                Gate = new()
+                {
+                    Project = new ProjectGrant(_terms, () => table.Place, new($"{federation.Rules.Run}", "", "", ""), TimeProvider.System),
+                },
             };
             if (dataset.Plan is { NeedsApproval: true } offer)
             {
@@ -179,34 +183,19 @@ internal sealed class ProjectSites
         }
     }
 
-    private async Task<(SubjectOrder, RoundSum)> SumAsync(
-        Dictionary<string, IPartySubject>[] parties,
-        SubjectTerms terms,
-        SubjectState state
-    )
-    {
-        var order = _hospitals.OrderOf(terms);
-        var ids = order.Participants;
-        order = order with { Run = _run, Participants = [.. ids.OrderBy(id => id.Value)] };
-        var sum = new RingVector(RingWidth.Bits64, order.Length);
-        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-        bool mirrors = MirrorsFirstSite && PlanState.In(state.Content).Parties is not [];
-        PartyAnswer? answer = null;
-        foreach (var (party, id) in parties.Zip(ids))
-        {
-            var vector = new RingVector(RingWidth.Bits64, order.Length);
-            if (answer is null || !mirrors)
+    private StubParty Timed(IPartySubject party, int site, SubjectState state) =>
+        new(
+            async (order, content, cancellation) =>
             {
+                if (site > 0 && MirrorsFirstSite && PlanState.In(state.Content).Parties is not [])
+                {
+                    return _lastAnswer!;
+                }
+
                 var before = Environment.CpuUsage.TotalTime;
-                answer = await party[terms.Subject].AnswerAsync(order, new SigningNode(state, id), default);
+                _lastAnswer = await party.AnswerAsync(order, content, cancellation);
                 SiteTime += Environment.CpuUsage.TotalTime - before;
+                return _lastAnswer;
             }
-
-            Assert.False(Declarations.Of(order).LacksEntry(answer));
-            answer.Write(vector, lanes);
-            sum.Add(vector);
-        }
-
-        return (order, new RoundSum(ids.Length, sum, lanes, []));
-    }
+        );
 }

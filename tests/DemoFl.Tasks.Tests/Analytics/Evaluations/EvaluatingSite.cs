@@ -1,16 +1,17 @@
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Evaluations;
+using DemoFl.Learning.Direct;
 using DemoFl.Protocol;
 using DemoFl.Rounds;
-using DemoFl.Sharing;
 
 namespace DemoFl.Analytics.Tests.Evaluations;
 
 /// <summary>A node whose trainer has a fixed result.</summary>
 internal sealed class EvaluatingSite(int index, SiteResult result, string announced) : IEvaluatingContent, IPartyNode
 {
-    private readonly EvaluatingParty _party = new(new SiteOwner($"site-{index}") { Consents = true }, source: null, minRows: 10);
     private SubjectState? _state;
+
+    public EvaluatingParty Party { get; } = new(new SiteOwner($"site-{index}") { Consents = true }, source: null, minRows: 10);
 
     public int Evaluations { get; private set; }
 
@@ -18,14 +19,13 @@ internal sealed class EvaluatingSite(int index, SiteResult result, string announ
 
     public IPartyNode Node => this;
 
-    public NodeId Id => new(Hash256.Of([(byte)index]));
+    public NodeId Id => DirectParties.IdOf(index);
 
-    public async Task AddToAsync(RingVector sum, RoundOrder order, SubjectState state)
+    /// <summary>Returns this node's view of a round with the state.</summary>
+    public IRoundContent Receive(SubjectState state)
     {
         _state = state;
-        var own = new RingVector(RingWidth.Bits64, order.Length);
-        (await _party.AnswerAsync(order, this, default)).Write(own, new RingVector(RingWidth.Bits64, order.LaneCount));
-        sum.AddAt(0, own.Bytes);
+        return this;
     }
 
     public Task<SiteResult> EvaluateAsync(EvaluationRequest request, EvaluatedModel model, CancellationToken cancellation)

@@ -6,7 +6,6 @@ using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
 using DemoFl.Rounds;
-using DemoFl.Sharing;
 
 namespace DemoFl.Analytics.Tests.Evaluations;
 
@@ -241,22 +240,17 @@ public sealed class PooledEvaluationTests
     {
         _sites = [.. results.Select((result, index) => new EvaluatingSite(index, result, Request.ToJson()))];
         var run = new EvaluationRun(EvaluationDeclarations.AuditedCurves.Subject, minSites: null);
-        var state = _state.ToState();
-        for (ulong round = 1; run.Next(state) is NextStep.Ask { Question: SubjectQuestion { Terms: var terms } }; round++)
+        var sites = new DirectSites { ContentAt = (site, state) => _sites[site].Receive(state) };
+        foreach (int site in Enumerable.Range(0, _sites.Length))
         {
-            _sites[2] = round == 10 ? restarted ?? _sites[2] : _sites[2];
-            var ids = _sites.Select(site => site.Id).OrderBy(id => id.Value);
-            var order = new SubjectOrder(default, new Round(round), terms, Layout.Masked, [.. ids], _sites.Length, default, default);
-            var sum = new RingVector(RingWidth.Bits64, terms.Length);
-            foreach (var site in _sites)
-            {
-                await site.AddToAsync(sum, order, state);
-            }
-
-            state = run.Take(state, order, new RoundSum(_sites.Length, sum, null, [])).State;
+            sites.Join(site, _ => _sites[site].Party);
         }
 
-        _state = EvaluationState.In(state.Content);
-        return (NextStep.End)run.Next(state);
+        var federation = new DirectFederation(run) { Sites = sites };
+        await federation.RunAsync(_state.ToState(), rounds: 9);
+        _sites[2] = restarted ?? _sites[2];
+        var end = await federation.ContinueAsync();
+        _state = EvaluationState.In(federation.State.Content);
+        return end;
     }
 }

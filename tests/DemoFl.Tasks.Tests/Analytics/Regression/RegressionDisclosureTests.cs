@@ -25,13 +25,13 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
         "sick"
     );
 
-    private readonly RegressionPlay _play;
+    private readonly RegressionOwners _play;
     private readonly Random _random = new(3);
     private readonly string[][] _rows;
 
     public RegressionDisclosureTests()
     {
-        _play = new RegressionPlay(Folder);
+        _play = new RegressionOwners(Folder);
         _rows =
         [
             .. Enumerable
@@ -172,7 +172,7 @@ public sealed class RegressionDisclosureTests : InMemoryFolderTests
         }
 
         Assert.Equal(used, (await AskAsync([column])).Regression!.Rows);
-        var statistics = new StatisticsPlay(Folder, Schema);
+        var statistics = new StatisticsOwners(Folder, Schema);
         foreach (var (index, name) in new[] { "alice", "bob", "carol" }.Index())
         {
             statistics.Join(name, _rows.Where((_, i) => i % 3 == index).Select(ValuesOf));

@@ -10,9 +10,9 @@ public sealed class RegressionTests : InMemoryFolderTests
 {
     private static readonly string[] Names = [DemoFl.Analytics.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
 
-    private readonly RegressionPlay _play;
+    private readonly RegressionOwners _play;
 
-    public RegressionTests() => _play = new RegressionPlay(Folder);
+    public RegressionTests() => _play = new RegressionOwners(Folder);
 
     /// <summary>
     /// Results of statsmodels 0.13.5, printed by <c>known_answers.py</c>: coefficients, standard errors; deviance, null deviance, AIC,

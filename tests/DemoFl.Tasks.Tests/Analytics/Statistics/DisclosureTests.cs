@@ -19,13 +19,13 @@ public sealed class DisclosureTests : InMemoryFolderTests
         new SchemaField("sick", FieldType.YesNo) { Levels = ["no", "yes"] },
     ]);
 
-    private readonly StatisticsPlay _play;
+    private readonly StatisticsOwners _play;
     private readonly List<double[]>[] _tables;
 
     public DisclosureTests()
     {
         var random = new Random(11);
-        _play = new StatisticsPlay(Folder, Schema);
+        _play = new StatisticsOwners(Folder, Schema);
         _tables =
         [
             .. Enumerable
@@ -113,9 +113,9 @@ public sealed class DisclosureTests : InMemoryFolderTests
     [Fact]
     public async Task Ask_AgainWithoutOneOwner_IsRefusedByTheOthers()
     {
-        var paths = Join();
+        Join();
         await _play.AskAsync();
-        _play.Leave(paths[2]);
+        _play.Sites.Leave(2);
         Assert.Contains("query exactly the same parties", await RefusalAsync(), StringComparison.Ordinal);
     }
 
@@ -154,14 +154,15 @@ public sealed class DisclosureTests : InMemoryFolderTests
         Join();
         await _play.AskAsync();
         var run = new TableStatisticsRun();
-        foreach (var (state, _) in _play.Seen)
+        foreach (var round in _play.Seen)
         {
-            var content = state.ToState();
+            var state = StatisticsState.In(round.Before.Content);
             var question = (Protocol.SubjectQuestion)((Protocol.NextStep.Ask)run.Next(state.ToState())).Question;
             if (state.Stage is StatisticsStage.Fine or StatisticsStage.Exact)
             {
                 Assert.NotEmpty(question.Exactly);
-                await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(content, question, kMin: 2));
+                var order = _play.Sites.OrderOf(question.Terms, dropouts: 1);
+                await Assert.ThrowsAsync<NoAnswerException>(() => _play.Sites.SumAsync(order, round.Before));
             }
         }
     }
@@ -172,10 +173,10 @@ public sealed class DisclosureTests : InMemoryFolderTests
     {
         Join();
         await _play.AskAsync();
-        var state = _play.Seen[^1].State.ToState();
+        var state = _play.Seen[^1].Before;
         var question = (Protocol.SubjectQuestion)((Protocol.NextStep.Ask)new TableStatisticsRun().Next(state)).Question;
-        var more = question with { Terms = question.Terms with { Length = question.Terms.Length + 1 } };
-        await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(state, more));
+        var more = _play.Sites.OrderOf(question.Terms with { Length = question.Terms.Length + 1 });
+        await Assert.ThrowsAsync<NoAnswerException>(() => _play.Sites.SumAsync(more, state));
     }
 
     private async Task<TableStatistics> AskAsync(params (int, int)[] crossed)

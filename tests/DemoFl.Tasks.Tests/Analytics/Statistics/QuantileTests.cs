@@ -55,7 +55,7 @@ public sealed class QuantileTests : InMemoryFolderTests
 
     private async Task<FieldStatistics> AskAsync(double[] values)
     {
-        var play = new StatisticsPlay(Folder, new TableSchema([new("x", FieldType.Number), new("note", FieldType.Text)]));
+        var play = new StatisticsOwners(Folder, new TableSchema([new("x", FieldType.Number), new("note", FieldType.Text)]));
         foreach (var owner in values.Index().GroupBy(row => row.Index % 3))
         {
             string path = play.Join($"owner{owner.Key}", owner.Select(row => new[] { row.Item, double.NaN }));

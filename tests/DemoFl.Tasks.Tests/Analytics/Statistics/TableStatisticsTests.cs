@@ -136,9 +136,9 @@ public sealed class TableStatisticsTests : InMemoryFolderTests
         Assert.All(statistics.Fields, f => Assert.False(f.Values.IsExact || f.Mean is not null || f.Cells.Any(c => c.Rows.IsExact)));
     }
 
-    private StatisticsPlay PlayOf(double[][] rows)
+    private StatisticsOwners PlayOf(double[][] rows)
     {
-        var play = new StatisticsPlay(Folder, Schema);
+        var play = new StatisticsOwners(Folder, Schema);
         foreach (var part in rows.Index().GroupBy(r => r.Index % 7 % 3))
         {
             play.Join($"owner{part.Key}", part.Select(r => r.Item));

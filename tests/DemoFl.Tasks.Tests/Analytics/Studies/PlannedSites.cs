@@ -6,12 +6,10 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Reporting;
-using DemoFl.Rounds;
-using DemoFl.Sharing;
 
 namespace DemoFl.Analytics.Tests.Studies;
 
-/// <summary>Four named sites and a server that runs plans on them, without a network.</summary>
+/// <summary>Four named sites, and their owners' decisions on plans.</summary>
 internal sealed class PlannedSites(TemporaryFolder folder)
 {
     /// <summary>Not in alphabetical order, which is that of a plan's sites.</summary>
@@ -20,7 +18,7 @@ internal sealed class PlannedSites(TemporaryFolder folder)
     public Hospitals Hospitals { get; } = new(folder, Names.Length);
 
     /// <summary>The last run's sums.</summary>
-    public List<long[]> Sums { get; } = [];
+    public List<long[]> Sums => Hospitals.Seen.ConvertAll(round => round.Sum);
 
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<PlanState, PlanState> Tamper { get; set; } = state => state;
@@ -72,34 +70,11 @@ internal sealed class PlannedSites(TemporaryFolder folder)
         });
         var job = JobFactory.Make(ValuesOf(plan));
         var offered = PlanOf(announced ?? plan);
-        var parties = Names.Select((name, site) => PartyOf(offered, name, Hospitals.SourceOf(site))).ToArray();
-        var state = stored?.ToState() ?? job.Begin!;
-        Sums.Clear();
-        while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
-        {
-            var order = Hospitals.OrderOf(question.Terms);
-            var ids = order.Participants;
-            order = order with { Participants = [.. ids.OrderBy(id => id.Value)] };
-            Assert.InRange(order.Length, 1, job.Parameters.Length);
-            var sum = new RingVector(RingWidth.Bits64, order.Length);
-            var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-            foreach (var (party, id) in parties.Zip(ids))
-            {
-                var vector = new RingVector(RingWidth.Bits64, order.Length);
-                var answer = await party.AnswerAsync(order, new SigningNode(state, id), default);
-                Assert.False(Declarations.Of(order).LacksEntry(answer));
-                answer.Write(vector, lanes);
-                sum.Add(vector);
-            }
-
-            var total = new RoundSum(ids.Length, sum, lanes, []);
-            Sums.Add(total.Integers());
-            state = Tamper(PlanState.In(job.About.Take(state, order, total).State.Content)).ToState();
-        }
-
-        return job.About.Next(state) is NextStep.End { Succeeded: false } end
-            ? throw new NoAnswerException(end.Reason)
-            : new PlanTask().Result(folder.Write("last.state", state.Content.ToArray()));
+        var parties = Names.Select((name, site) => PartyOf(offered, name, Hospitals.SourceOf(site)));
+        var sites = new DirectSites(parties) { ContentAt = SigningNode.At };
+        var federation = Hospitals.NextRun(job, sites, state => Tamper(PlanState.In(state.Content)).ToState());
+        var last = await federation.FinishAsync(stored?.ToState() ?? job.Begin!);
+        return new PlanTask().Result(folder.Write("last.state", last.Content.ToArray()));
     }
 
     public async Task<string> RefusalAsync(string plan, string? announced = null) =>

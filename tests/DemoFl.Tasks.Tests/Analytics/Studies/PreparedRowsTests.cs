@@ -1,7 +1,6 @@
 using DemoFl.Analytics.Studies;
 using DemoFl.Analytics.Tests.Levels;
 using DemoFl.Jobs;
-using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Tests.Studies;
 
@@ -46,17 +45,11 @@ public sealed class PreparedRowsTests : InMemoryFolderTests
     private static StudyParty[] PartiesOf(Hospitals sites) =>
         [.. sites.Rows.Select((_, site) => new StudyParty(() => sites.SourceOf(site) with { KeepsBook = false }, minRows: 10))];
 
-    private async Task<double[]> CoefficientsAsync(Hospitals sites, StudyParty[] parties, string job)
+    private static async Task<double[]> CoefficientsAsync(Hospitals sites, StudyParty[] parties, string job)
     {
         var values = sites.ValuesOf(job);
         var made = JobFactory.Make(values);
-        var state = made.Begin!;
-        while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
-        {
-            var order = sites.OrderOf(question.Terms);
-            state = made.About.Take(state, order, await sites.SumAsync(parties, order, state)).State;
-        }
-
-        return ((QueryTask)values.Task).Result(Folder.Write("last.state", state.Content.ToArray())).Column("coefficients", "coefficient");
+        var last = await sites.NextRun(made, new DirectSites(parties)).FinishAsync(made.Begin!);
+        return sites.ResultOf(values, last).Column("coefficients", "coefficient");
     }
 }

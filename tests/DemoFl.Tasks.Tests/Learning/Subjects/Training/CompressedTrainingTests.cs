@@ -10,16 +10,16 @@ public sealed class CompressedTrainingTests
     [InlineData(8, 42, 8)]
     public async Task Train_Compressed_IsAsGoodAsWithout(int bits, int parties, int rounds)
     {
-        double without = await new CompressedPlay(0, parties, rounds).PlayAsync();
+        double without = await new CompressingParties(0, parties, rounds).PlayAsync();
         Assert.InRange(without, 0.5, 1);
-        Assert.InRange(await new CompressedPlay(bits, parties, rounds).PlayAsync(), without - 0.015, 1);
+        Assert.InRange(await new CompressingParties(bits, parties, rounds).PlayAsync(), without - 0.015, 1);
     }
 
     /// <summary>Rotation spreads rounding error over all parameters, but it must not reach the preprocessing constants.</summary>
     [Fact]
     public async Task Train_ModelWithConstants_LeavesThemAlone()
     {
-        var play = new CompressedPlay(8, 4, 2, "standardized:softmax") { Train = parameter => parameter + 0.01f };
+        var play = new CompressingParties(8, 4, 2, "standardized:softmax") { Train = parameter => parameter + 0.01f };
         await play.PlayAsync();
         int constants = Learning.Models.Parse("standardized:softmax", new InputShape(1, 28, 28), 10).FixedLength;
         Assert.DoesNotContain(play.Moved.Take(constants), moved => moved != 0);
@@ -38,7 +38,7 @@ public sealed class CompressedTrainingTests
         {
             const int Rounds = 64;
             const float Step = 0.001f;
-            var play = new CompressedPlay(8, 10, Rounds, "softmax", clip: 1.0 / 32)
+            var play = new CompressingParties(8, 10, Rounds, "softmax", clip: 1.0 / 32)
             {
                 Forgets = forgets,
                 Reconnects = true,

@@ -8,8 +8,8 @@ using DemoFl.Tables;
 
 namespace DemoFl.Trees.Tests;
 
-/// <summary>Runs any kind of trees in process, with three owners who are also the leaders.</summary>
-internal sealed class RoundsFixture(
+/// <summary>Three owners who grow any kind of trees, and are also the leaders.</summary>
+internal sealed class LeadingOwners(
     TemporaryFolder folder,
     TableTask task,
     IRoundSubject run,
@@ -28,7 +28,7 @@ internal sealed class RoundsFixture(
     public static BoostedTrees ModelOf(SubjectState state) => TreesFile.Read(state.Content.ToArray());
 
     /// <summary>Deals the rows out to the owners, and restarts them.</summary>
-    public RoundsFixture With(IEnumerable<string> lines)
+    public LeadingOwners With(IEnumerable<string> lines)
     {
         var paths = Nodes.Select((_, i) => Write($"owner-{i}", lines.Where((_, line) => line % Nodes.Length == i)));
         _parties =
@@ -43,47 +43,43 @@ internal sealed class RoundsFixture(
 
     public async Task<SubjectState> RunAsync(SubjectState state, int rounds = int.MaxValue)
     {
-        for (; rounds > 0 && run.Next(state) is NextStep.Ask; rounds--)
+        var rules = DirectFederation.QueryRules with { Run = Run, Layout = Layout.Rotating };
+        var federation = new DirectFederation(run)
         {
-            var order = OrderOf(state);
-            long[] sum = await SumAsync(state);
-            long[] revealed = order.Noise is { } noise ? Noised(sum, noise) : await ConcludeAsync(order, state, sum);
-            var vector = new RingVector(RingWidth.Bits64, order.Length);
-            var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-            new ExactAnswer([.. revealed, .. new long[order.Length - revealed.Length]]).Write(vector, lanes);
-            var step = run.Take(state, order, new RoundSum(Nodes.Length, vector, lanes, []));
-            state = step.State;
-            Warnings += string.Concat(step.Diagnostics);
-        }
-
-        return state;
+            Sites = NewSites(),
+            Rules = rules,
+            Reveal = RevealAsync,
+        };
+        await federation.RunAsync(state, rounds);
+        Warnings += string.Concat(federation.Rounds.SelectMany(round => round.Step.Diagnostics));
+        return federation.State;
     }
 
-    /// <summary>The exact sum of the parties' answers to a state. Their counters must be zero.</summary>
+    /// <summary>The exact sum of the parties' answers to a state.</summary>
     public async Task<long[]> SumAsync(SubjectState state)
     {
-        var order = OrderOf(state);
-        var sum = new RingVector(RingWidth.Bits64, order.Length);
-        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-        foreach (var (party, node) in _parties.Zip(Nodes))
-        {
-            Assert.Null(party.Objection(order));
-            var vector = new RingVector(RingWidth.Bits64, order.Length);
-            var answer = await party.AnswerAsync(order, new GivenContent(state.Content, node), default);
-            Assert.False(Declarations.Of(order).LacksEntry(answer));
-            answer.Write(vector, lanes);
-            Assert.False(lanes.Bytes.ContainsAnyExcept((byte)0));
-            sum.Add(vector);
-        }
-
-        return new RoundSum(Nodes.Length, sum, lanes, []).Integers();
+        var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;
+        var sites = NewSites();
+        var order = sites.OrderOf(question.Terms) with { Run = Run, Layout = Layout.Rotating };
+        return WordsOf(await sites.SumAsync(order, state));
     }
 
-    private SubjectOrder OrderOf(SubjectState state)
+    private static long[] WordsOf(RoundSum sum)
     {
-        var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;
-        var parties = Nodes.Select(node => node.Id);
-        return new SubjectOrder(Run, new Round(1), question.Terms, Layout.Rotating, [.. parties], Nodes.Length, default, default);
+        Assert.False(sum.Lanes!.Bytes.ContainsAnyExcept((byte)0));
+        return sum.Integers();
+    }
+
+    private DirectSites NewSites() =>
+        new(_parties) { StoredIdOf = site => Nodes[site].Id, ContentAt = (site, state) => new GivenContent(state.Content, Nodes[site]) };
+
+    private async Task<RoundSum> RevealAsync(RoundOrder order, SubjectState state, RoundSum exact)
+    {
+        long[] sum = WordsOf(exact);
+        long[] revealed = order.Noise is { } noise ? Noised(sum, noise) : await ConcludeAsync(order, state, sum);
+        var vector = new RingVector(RingWidth.Bits64, order.Length);
+        new ExactAnswer([.. revealed, .. new long[order.Length - revealed.Length]]).Write(vector, exact.Lanes!);
+        return exact with { Vector = vector };
     }
 
     private long[] Noised(long[] sum, NoiseTerms noise) =>

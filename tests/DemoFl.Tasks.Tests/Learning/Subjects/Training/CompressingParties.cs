@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 using DemoFl.Rounds;
@@ -6,22 +5,21 @@ using DemoFl.Sharing;
 
 namespace DemoFl.Learning.Tests.Subjects.Training;
 
-/// <summary>Parties that train on synthetic digits, and a coordinator that sees the sums of their encoded updates.</summary>
-internal sealed class CompressedPlay
+/// <summary>Parties that train on synthetic digits, and compress their updates.</summary>
+internal sealed class CompressingParties
 {
     private readonly CoordinatorRules _rules;
     private readonly Model _model;
     private readonly TrainTest _data;
     private readonly TrainingRun _run;
     private readonly Func<TrainingParty>[] _make;
-    private readonly TrainingParty[] _parties;
 
     /// <param name="bits">8 or 16, or 0 for 32 bits that are not compressed.</param>
     /// <param name="parties">The number of parties, all selected in each round.</param>
     /// <param name="rounds">The number of rounds.</param>
     /// <param name="model">The model specification.</param>
     /// <param name="clip">The initial clipping bound.</param>
-    public CompressedPlay(int bits, int parties, int rounds, string model = "mlp:32", double clip = 0.5)
+    public CompressingParties(int bits, int parties, int rounds, string model = "mlp:32", double clip = 0.5)
     {
         _data = Learning.Datasets.Load($"generated:train={parties * 100},test=2000");
         _model = Learning.Models.Parse(model, _data.Train.Input, _data.Train.Classes);
@@ -47,7 +45,6 @@ internal sealed class CompressedPlay
         );
         _run = new TrainingRun(_rules, _model, _data.Test);
         _make = [.. Partitioner.Split(_data.Train, "iid", parties, 1).Select(part => MakerOf(_data.Train.Subset(part)))];
-        _parties = [.. _make.Select(make => make())];
     }
 
     /// <summary>Whether parties lose their error-feedback residual, as after a restart.</summary>
@@ -73,36 +70,14 @@ internal sealed class CompressedPlay
             moments: null,
             judged: null
         );
-        ImmutableArray<NodeId> ids =
-        [
-            .. Enumerable.Range(0, _parties.Length).Select(i => new NodeId(Hash256.Of(BitConverter.GetBytes(i)))).OrderBy(id => id.Value),
-        ];
-        for (var round = new Round(1); _run.Next(state) is NextStep.Ask { Question: var question }; round = round.Next)
+        var federation = new DirectFederation(_run) { Rules = _rules };
+        foreach (var (site, make) in _make.Index())
         {
-            var order = (RoundSpec)question.Order(_rules, round, ids);
-            var sum = new RingVector((RingWidth)order.RingBits, order.Length);
-            var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-            foreach (ref var party in _parties.AsSpan())
-            {
-                Assert.Null(party.Objection(order));
-            }
-
-            for (int i = 0; i < _parties.Length; i++)
-            {
-                var own = new RingVector(sum.Ring, sum.Length);
-                (await _parties[i].AnswerAsync(order, new Content(state.Content), CancellationToken.None)).Write(own, lanes);
-                sum.Add(own);
-            }
-
-            var step = _run.Take(state, order, new RoundSum(_parties.Length, sum, lanes, []));
-            state = step.State;
-            for (int i = 0; i < _parties.Length; i++)
-            {
-                _parties[i].Committed(order, _parties.Length, step.Totals);
-                _parties[i] = Forgets || Reconnects ? _make[i]() : _parties[i];
-            }
+            var party = make();
+            federation.Sites.Join(site, _ => Forgets || Reconnects ? make() : party);
         }
 
+        state = await federation.FinishAsync(state);
         Moved = [.. ((TrainingState)state).Parameters.ToArray().Zip(start, (now, before) => now - before)];
         return _run.Show(state).HeldOut.Accuracy;
     }
@@ -132,13 +107,5 @@ internal sealed class CompressedPlay
 
             return new TrainingResult(examples.Count, 0, 0, examples.Count);
         }
-    }
-
-    private sealed class Content(ReadOnlyMemory<byte> bytes) : IRoundContent
-    {
-        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(bytes);
-
-        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
-            Task.FromResult(((ReadOnlyMemory<float>)MemoryMarshal.Cast<byte, float>(bytes.Span).ToArray(), false));
     }
 }
