@@ -3,7 +3,6 @@ using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Sites.Tests.Projects;
 
 namespace DemoFl.Consent.Tests;
@@ -19,7 +18,7 @@ public sealed class LastingDecisionTests
     [Fact]
     public async Task Project_ProposedAgainAndApproved_KeepsHerNarrowingAndHerDenial()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("risk=medium");
         await service.StewardAsync("north", "--set", "columns=age,died", "--set", "risk=low");
         uint denied = await service.SubmitAsync(Curves);
@@ -28,7 +27,7 @@ public sealed class LastingDecisionTests
         await service.FailureAsync(denied, "its owner has denied the question");
 
         await service.ProposeAsync("risk=medium", "max-questions=300");
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
         string screen = ScreenOf(Assert.Single(service.RequestsAt("north"), request => request.IsPending));
         Array.ForEach(service.Pending, request => request.Approve());
 
@@ -42,7 +41,7 @@ public sealed class LastingDecisionTests
     [Fact]
     public async Task Question_DeniedAndWrittenAnotherWay_WaitsForHer()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("risk=medium");
         await service.StewardAsync("north", "--set", "risk=low");
         await service.UntilWaitingAsync(await service.SubmitAsync(Curves), "north (it waits for its owner's approval");
@@ -58,12 +57,12 @@ public sealed class LastingDecisionTests
     [Fact]
     public async Task Job_StoppedWhileItsRequestWaits_WithdrawsAllItsSections()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         uint job = await SubmitWithFiguresAsync(service);
 
         await JobCommand.Create().RunAsync(["stop", $"{job}", .. service.Connection]);
 
-        await StandingFederation.PollAsync(() => service.Pending is []);
+        await Polling.UntilAsync(() => service.Pending is []);
         var sections = service.RequestsAt("north").SelectMany(request => request.Request.Sections);
         var withdrawn = sections.Where(section => section.State == RequestState.Withdrawn).Select(section => section.Ask.Kind);
         Assert.Equal([AskKind.Figures, AskKind.Plan], withdrawn.Order(StringComparer.Ordinal));
@@ -72,12 +71,12 @@ public sealed class LastingDecisionTests
     [Fact]
     public async Task Project_EndedByHer_IsLoggedAsEnded()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
 
         await service.StewardAsync("north", "--end");
 
-        await StandingFederation.PollAsync(() => Directory.GetFiles(service.Folder["north", "decisions"]) is []);
+        await Polling.UntilAsync(() => Directory.GetFiles(service.Folder["north", "decisions"]) is []);
         var files = Directory.GetFiles(service.Folder["north", OwnerFolder.Root], "*.jsonl", SearchOption.AllDirectories);
         string log = string.Concat(files.Select(ReadShared));
         Assert.Contains("\"ended\"", log, StringComparison.Ordinal);
@@ -91,7 +90,7 @@ public sealed class LastingDecisionTests
     [Fact]
     public async Task Question_RefusedByHerLimit_IsListedForHerAlone()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.StewardAsync("north", "--set", "max-questions=1");
         await service.AskAsync(Ages);
@@ -112,18 +111,18 @@ public sealed class LastingDecisionTests
     [InlineData("functions", false)]
     public async Task Project_AsksForATaskOutsideHerSubjects_ItsRequestSaysSo(string subject, bool isRefused)
     {
-        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = [subject] });
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = [subject] });
 
         await service.ProposeAsync("work=functions");
 
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
         Assert.Equal(isRefused, ScreenOf(service.Pending[0]).Contains("policy refuses", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task Figures_DeniedWhileTheQuestionIsApproved_TheJobFinishesWithoutThem()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         uint job = await SubmitWithFiguresAsync(service);
         var sections = Assert.Single(service.RequestsAt("north"), request => request.IsPending).Request.Sections;
         Assert.Equal([AskKind.Plan, AskKind.Figures], sections.Select(section => section.Ask.Kind));
@@ -136,12 +135,12 @@ public sealed class LastingDecisionTests
     }
 
     /// <summary>A question that asks every owner for her own figures, and north also for a filter that leaves out one person.</summary>
-    private static async Task<uint> SubmitWithFiguresAsync(ProjectService service)
+    private static async Task<uint> SubmitWithFiguresAsync(HostedFederation service)
     {
         await service.ApproveAsync();
         await service.AskAsync(Doses);
         uint job = await service.SubmitAsync([.. Doses, "where=age != 55", "by-site=true"]);
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
         return job;
     }
 

@@ -1,7 +1,7 @@
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Tests;
 using DemoFl.JobCode.Tests;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 
 namespace DemoFl.Consent.Tests;
 
@@ -29,10 +29,9 @@ public sealed class OneDecisionTests : CodeFolderTests
         var visits = Enumerable.Range(3, 180).Select(row => $"c{row / 3},{row / 3}");
         Array.ForEach(Names, name => File.WriteAllLines(Folder[$"{name}.csv"], ["client_id,age", .. visits]));
         Write("schema.json", """{"fields": [{"name": "age", "type": "number"}]}""");
-        federation.Code = Settings;
-        federation.StartAll();
+        federation.StartAll(WithCode(Settings));
 
-        var job = await federation.OpenAsync($"code={Folder["code"]}", "where=age > 20");
+        var job = await federation.OpenFunctionsAsync($"code={Folder["code"]}", "where=age > 20");
         var call = job.CallAsync(Summed("total"), default);
         foreach (var request in await federation.PendingAsync(Names.Length))
         {

@@ -1,4 +1,3 @@
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Sites.Tests.Projects;
 
 namespace DemoFl.Consent.Tests;
@@ -8,12 +7,12 @@ public sealed class RevokedFindingTests
     [Fact]
     public async Task AdoptedSites_AnswerAStudy_UntilAnOwnerRevokesThem()
     {
-        await using var service = await ProjectService.StartAsync(sites: 4, new OwnerPolicy { Subjects = ["regression"] });
+        await using var service = await TrialProject.StartAsync(sites: 4, new OwnerPolicy { Subjects = ["regression"] });
         string[] question = ["project=none", "task=regression", $"schema={service.Folder["schema.json"]}", "columns=age"];
         string[] toAll = [.. question, "sites=east,north,south,west"];
         await service.AskAsync([.. question, "sites=east,north,south"]);
         await service.FailureAsync(await service.SubmitAsync(toAll), "the set of sites has changed");
-        await StandingFederation.PollAsync(() => service.Pending.Length == service.Sites.Length);
+        await Polling.UntilAsync(() => service.Pending.Length == service.Sites.Length);
         Array.ForEach(service.Pending, request => request.Approve());
         await service.AskAsync(toAll);
 
@@ -25,7 +24,7 @@ public sealed class RevokedFindingTests
     [Fact]
     public async Task Filter_ThatAProjectWouldPass_WaitsOnceItsOwnerHasRevokedIt()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("risk=medium", "work=training");
         string[] training = ["model=linear", "solver=sgd", "rounds=1", "where=age >= 40"];
         var filter = new Ask(AskKind.Filter, "where: age >= 40\n", "A filter");

@@ -44,8 +44,8 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Job_Approved_TrainsWithTheLoggedCodeAndEndsItsProcesses()
     {
         var code = Pack(Daemon + Trainer);
-        await using var federation = await StandingFederation.StartAsync(Folder);
-        Array.ForEach(StandingFederation.Names, name => Start(federation, name));
+        await using var federation = await SignTables.StartAsync(Folder);
+        Array.ForEach(SignTables.Names, name => Start(federation, name));
         var job = RunAsync(federation, 1);
         await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
         Assert.Equal(3, InterpreterStarts);
@@ -67,9 +67,9 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Job_WithASchemaUnderAPolicyOfColumns_TrainsOnTheHandedTableAndAsksAgainForAnotherFilter()
     {
         Pack(TableTrainer);
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         var policy = new OwnerPolicy { Columns = ["x", "y"] };
-        Array.ForEach(StandingFederation.Names, name => Start(federation, name, policy, WriteTable(name)));
+        Array.ForEach(SignTables.Names, name => Start(federation, name, policy, WriteTable(name)));
         string keys = $"schema={Write("table.json", TableSchema)} where=x>10";
         var job = RunAsync(federation, 1, keys);
         await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
@@ -91,8 +91,8 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Job_ThatWaitsForLostParties_SignsItsTermsInEveryRequest()
     {
         Pack(Trainer);
-        await using var federation = await StandingFederation.StartAsync(Folder);
-        Array.ForEach(StandingFederation.Names, name => Start(federation, name));
+        await using var federation = await SignTables.StartAsync(Folder);
+        Array.ForEach(SignTables.Names, name => Start(federation, name));
 
         var job = RunAsync(federation, 1, "schema=none on-party-lost=wait");
         await federation.UntilAsync(presence => presence.HoldsOf(1).Count(hold => hold.Hold.Kind == HoldKind.Approval) == 3);
@@ -107,7 +107,7 @@ public sealed class JobCodeTests : CodeFolderTests
         Pack(TableTrainer);
         string[] keys = [$"code={Folder["code"]}", $"schema={Write("table.json", TableSchema)}", "where=x>10", "rounds=2"];
         keys = [.. keys, $"start={WriteStart()}"];
-        string[] parties = [.. StandingFederation.Names.Select(name => $"--party={WriteTable(name)}")];
+        string[] parties = [.. SignTables.Names.Select(name => $"--party={WriteTable(name)}")];
         await RunCommand
             .Create()
             .RunAsync([.. keys.Select(key => $"--set={key}"), .. parties, "--code-python", Settings.Python!, "--folder", Folder["run"]]);
@@ -120,7 +120,7 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Approval_OfOneVersion_CoversNoChangedByteAndEndsTheCodeIfRevoked()
     {
         Pack($"{Daemon}{Trainer}#1");
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         Start(federation, "alice");
         var job = RunAsync(federation, 1);
         await federation.HoldAsync(1, HoldKind.Approval);
@@ -144,7 +144,7 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Job_ThatItsServerHasLostOrDeleted_LosesItsProcessesAndIsMarkedForRemoval()
     {
         Pack(Daemon + Trainer);
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         var queue = federation.OpenQueue("queue");
         Start(federation, "alice");
         await StartCodeAsync(1);
@@ -165,7 +165,7 @@ public sealed class JobCodeTests : CodeFolderTests
         {
             await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow);
             var job = RunAsync(federation, number);
-            await StandingFederation.PollAsync(() => Requests is not []);
+            await Polling.UntilAsync(() => Requests is not []);
             Approve(Requests[0]);
             await UntilDaemonsAsync(1);
             federation.Suspend();
@@ -175,7 +175,7 @@ public sealed class JobCodeTests : CodeFolderTests
         async Task UntilGoneAsync(int jobs)
         {
             await UntilDaemonsAsync(0);
-            await StandingFederation.PollAsync(() => Marks().Length == jobs);
+            await Polling.UntilAsync(() => Marks().Length == jobs);
         }
 
         string[] Marks() => Directory.GetFiles(Folder["state", "job-code"], "gone", SearchOption.AllDirectories);
@@ -184,7 +184,7 @@ public sealed class JobCodeTests : CodeFolderTests
     [SandboxFact]
     public async Task Job_ThatCannotStart_TellsTheServerOnlyTheCategory()
     {
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         Start(federation, "alice");
         Pack("raise KeyError('patient 7')");
         await HoldAsync(federation, 1, HoldKind.Approval);
@@ -206,7 +206,7 @@ public sealed class JobCodeTests : CodeFolderTests
     public async Task Job_NodeThatRulesCodeOut_SitsOutWithoutARequestOrAProcess(string obstacle, string words)
     {
         Pack(Trainer);
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         var policy = new OwnerPolicy
         {
             Columns = obstacle == "columns" ? ["x"] : null,
@@ -247,14 +247,16 @@ public sealed class JobCodeTests : CodeFolderTests
     [Fact]
     public async Task Node_WithoutASandbox_LeadsNoJob()
     {
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
         _ = federation.Start("alice", host => host with { Data = host.Data with { Code = new() { Sandbox = SandboxKind.None } } });
         _ = federation.Start("bob");
         _ = federation.Start("carol");
         string[]? candidates = null;
-        federation.AtAlice = happened => candidates ??= happened is Protocol.NodeEvent.RoundEnded ? [.. Candidates()] : null;
+        federation.Observe = SignTables.AtAlice(happened =>
+            candidates ??= happened is Protocol.NodeEvent.RoundEnded ? [.. Candidates()] : null
+        );
 
         Assert.NotNull(await federation.RunAsync(1, "dataset=trial model=linear solver=sgd rounds=2 leaders=2"));
         Assert.Equal(["bob", "carol"], candidates!.Order(StringComparer.Ordinal));
@@ -270,7 +272,7 @@ public sealed class JobCodeTests : CodeFolderTests
 
     private DataSettings DataOf(string spec) => new(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = Settings };
 
-    private void Start(StandingFederation federation, string name, OwnerPolicy? policy = null, string? spec = null)
+    private void Start(HostedFederation federation, string name, OwnerPolicy? policy = null, string? spec = null)
     {
         var data = DataOf(spec ?? $"code:{Write($"{name}.txt", $"{name.Length}")}");
         _ = federation.Start(name, WithData, policy);
@@ -282,7 +284,7 @@ public sealed class JobCodeTests : CodeFolderTests
         }
     }
 
-    private Task<string?> RunAsync(StandingFederation federation, uint number, string keys = "schema=none") =>
+    private Task<string?> RunAsync(HostedFederation federation, uint number, string keys = "schema=none") =>
         federation.RunAsync(number, $"{keys} code={Folder["code"]} start={WriteStart()} rounds=2");
 
     private string WriteStart()
@@ -294,7 +296,7 @@ public sealed class JobCodeTests : CodeFolderTests
     private string WriteTable(string site) =>
         Write($"{site}.csv", "x,secret,y\n" + string.Concat(Enumerable.Range(1, 20).Select(x => $"{x},7,0\n")));
 
-    private async Task<string> HoldAsync(StandingFederation federation, uint number, HoldKind kind)
+    private async Task<string> HoldAsync(HostedFederation federation, uint number, HoldKind kind)
     {
         var job = RunAsync(federation, number);
         string reason = await federation.HoldAsync(number, kind);

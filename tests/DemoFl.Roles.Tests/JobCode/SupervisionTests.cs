@@ -120,7 +120,7 @@ public sealed class SupervisionTests : CodeFolderTests
             return null;
         }
 
-        var call = FunctionCall.Of(0, FunctionsFederation.Summed("f"));
+        var call = FunctionCall.Of(0, FunctionSites.Summed("f"));
         var parties = Enumerable.Range(0, 3).Select(site => new NodeId(Hash256.Of([(byte)site]))).OrderBy(site => site.Value);
         var terms = new SubjectTerms(FunctionsRun.Task, default, (int)call.Layout.LengthFor(3), RingBits: 64);
         var order = new SubjectOrder(offer.Run, new Round(1), terms, Layout.Masked, [.. parties], 3, default, default);

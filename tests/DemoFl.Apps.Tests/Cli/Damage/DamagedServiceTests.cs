@@ -131,14 +131,14 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
         string schema = $"schema={_folder.Write("schema.json", SampleJobs.Schema)}";
         await using (var console = new SharedConsole())
         {
-            await using var service = await FolderService.StartAsync(_folder["hub"]);
+            await using var service = await ServiceInspection.StartServiceAsync(_folder["hub"]);
             foreach (int i in Enumerable.Range(0, 3))
             {
                 string line =
                     $"node --stay --train-unasked --allow trees --allow statistics --parts 3 --index {i} " + $"--name site-{i} --server";
                 _ = console.Start([
                     .. line.Split(' '),
-                    $"{service.Server.Address}",
+                    $"{service.Address}",
                     "--keys",
                     _folder["keys"],
                     "--data",
@@ -146,20 +146,20 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
                 ]);
             }
 
-            await console.RunAsync(["token", "create", "ann", "--role", "analyst", "--out", _folder["ann.token"], .. service.Access]);
+            await console.RunAsync(["token", "create", "ann", "--role", "analyst", "--out", _folder["ann.token"], .. service.Connection]);
             await SubmitAsync(waits: true, [.. training, "rounds=3"]);
             await SubmitAsync(waits: true, ["task=trees", "rounds=1", "max-depth=1"]);
             await SubmitAsync(waits: true, ["task=statistics"]);
             await SubmitAsync(waits: false, [.. training, "rounds=100000"]);
             await SubmitAsync(waits: false, training);
-            _ = console.Start(["job", "logs", "4", "--json", .. service.Access]);
+            _ = console.Start(["job", "logs", "4", "--json", .. service.Connection]);
             await console.LineAsync("""{"event":"round","round":3,""");
 
             Task SubmitAsync(bool waits, string[] settings)
             {
                 string[] all = [schema, "parties=3", "election-window=0s", "heartbeat=30s", .. settings];
                 string[] command = waits ? ["job", "submit", "--wait"] : ["job", "submit"];
-                return console.RunAsync([.. command, .. service.Access, .. all.SelectMany(setting => new[] { "--set", setting })]);
+                return console.RunAsync([.. command, .. service.Connection, .. all.SelectMany(setting => new[] { "--set", setting })]);
             }
         }
 

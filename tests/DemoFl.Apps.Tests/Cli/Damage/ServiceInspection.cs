@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Identity;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Tests.Damage;
 
@@ -20,6 +22,20 @@ internal sealed class ServiceInspection(string hub, string desk)
     /// <summary>All output, and the server's log.</summary>
     public List<string> Said { get; } = [];
 
+    /// <summary>Starts a job service with the key and token of its folder. Its log stays apart from the console.</summary>
+    public static Task<HostedFederation> StartServiceAsync(string hub, LogBook? log = null)
+    {
+        Directory.CreateDirectory(hub);
+        var settings = new HostedSettings
+        {
+            Key = IdentityKey.LoadOrCreate(Path.Combine(hub, "server.key")),
+            TokenFile = Path.Combine(hub, "admin.token"),
+            Log = log,
+            Server = server => server with { Folder = hub, HttpPort = 0 },
+        };
+        return HostedFederation.StartServiceAsync(settings);
+    }
+
     /// <param name="job">The job to ask about.</param>
     /// <param name="events">The number of its events before any damage.</param>
     /// <param name="lastAuditLine">The hash that an operator has kept.</param>
@@ -33,10 +49,11 @@ internal sealed class ServiceInspection(string hub, string desk)
             Answers["verify"] = await RunAsync(["backup", "verify", backup]);
         }
 
-        FolderService service;
+        var serverLog = new LogBook(LogLevel.Warning);
+        HostedFederation service;
         try
         {
-            service = await FolderService.StartAsync(hub);
+            service = await StartServiceAsync(hub, serverLog);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -45,20 +62,20 @@ internal sealed class ServiceInspection(string hub, string desk)
         }
 
         await using var running = service;
-        Answers["tokens"] = await RunAsync(["token", "list", .. service.Access]);
-        string[] listed = (await RunAsync(["job", "list", "--json", .. service.Access])).Split('\n');
+        Answers["tokens"] = await RunAsync(["token", "list", .. service.Connection]);
+        string[] listed = (await RunAsync(["job", "list", "--json", .. service.Connection])).Split('\n');
         Answers["list"] = string.Join('\n', listed.Take(LastFinished));
         await (job <= LastFinished ? InspectFinishedAsync(service, job) : InspectWaitingAsync(service, job, events));
-        Assert.False(service.Server.Completion.IsCompleted, $"{service.Server.Completion.Exception}");
-        Assert.Empty(service.Log.Errors);
-        Said.AddRange(service.Log.Lines.All.Select(line => line.Text));
+        Assert.False(service.Service.Completion.IsCompleted, $"{service.Service.Completion.Exception}");
+        Assert.Empty(serverLog.Errors);
+        Said.AddRange(serverLog.Lines.All.Select(line => line.Text));
     }
 
-    private async Task InspectFinishedAsync(FolderService service, int job)
+    private async Task InspectFinishedAsync(HostedFederation service, int job)
     {
         foreach (string line in (string[])[$"job show {job}", $"job show {job} --json", $"job logs {job}"])
         {
-            Answers[line] = await RunAsync([.. line.Split(' '), .. service.Access]);
+            Answers[line] = await RunAsync([.. line.Split(' '), .. service.Connection]);
         }
 
         string[] files = await DownloadAsync(service, job);
@@ -72,13 +89,13 @@ internal sealed class ServiceInspection(string hub, string desk)
     }
 
     /// <summary>Stops the job, so that its files become results.</summary>
-    private async Task InspectWaitingAsync(FolderService service, int job, int events)
+    private async Task InspectWaitingAsync(HostedFederation service, int job, int events)
     {
-        await RunAsync(["job", "stop", $"{job}", .. service.Access]);
-        string[] log = (await RunAsync(["job", "logs", $"{job}", "--json", .. service.Access])).Split('\n');
+        await RunAsync(["job", "stop", $"{job}", .. service.Connection]);
+        string[] log = (await RunAsync(["job", "logs", $"{job}", "--json", .. service.Connection])).Split('\n');
         var complaints = log.Skip(events).Where(line => Regex.IsMatch(line, @"(events\.jsonl|job\.json) is damaged"));
         Answers[$"job logs {job}"] = string.Join('\n', log.Take(events).Concat(complaints));
-        string shown = await RunAsync(["job", "show", $"{job}", "--json", .. service.Access]);
+        string shown = await RunAsync(["job", "show", $"{job}", "--json", .. service.Connection]);
         Answers[$"settings {job}"] = shown.StartsWith('{') ? $"{JsonNode.Parse(shown)!["settings"]}" : shown;
         foreach (string file in await DownloadAsync(service, job))
         {
@@ -96,10 +113,10 @@ internal sealed class ServiceInspection(string hub, string desk)
         }
     }
 
-    private async Task<string[]> DownloadAsync(FolderService service, int job)
+    private async Task<string[]> DownloadAsync(HostedFederation service, int job)
     {
         string folder = Path.Combine(desk, $"job-{job}");
-        await RunAsync(["job", "download", $"{job}", "--out", folder, .. service.Access]);
+        await RunAsync(["job", "download", $"{job}", "--out", folder, .. service.Connection]);
         return Directory.Exists(folder) ? Directory.GetFiles(folder, "*", SearchOption.AllDirectories) : [];
     }
 

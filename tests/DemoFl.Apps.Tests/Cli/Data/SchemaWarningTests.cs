@@ -1,5 +1,6 @@
 using DemoFl.Diagnostics;
 using DemoFl.Jobs;
+using DemoFl.Sites.Tests.Projects;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Data;
@@ -29,7 +30,7 @@ public sealed class SchemaWarningTests : FolderTests
         string table = Folder.Write("t.csv", $"dose,y\n{string.Concat(Enumerable.Range(0, 60).Select(i => $"{i}.5,{i % 2 == 0}\n"))}");
         string draft = TableDescription.Of(table, "y").ToFileJson();
         string[] keys = [$"schema={Folder.Write("s.json", draft)}", task, "epsilon=1"];
-        await using var service = await Sites.Tests.Projects.ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
 
         var atServer = Assert.Throws<SettingsException>(() => JobFactory.MakeForSites(JobFile.Read(null, keys)));
         var atService = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(["project=none", .. keys]));

@@ -88,7 +88,7 @@ public sealed class ErrorServerTests : FolderTests
         string address = (await service.EventAsync("listening")).Text("address");
 
         Assert.Contains("phase     Idle", (await ConsoleRun.InvokeAsync("status", "--server", address)).Output, StringComparison.Ordinal);
-        await using var withoutQueue = await Nodes.StandingFederation.StartAsync(Folder);
+        await using var withoutQueue = await Nodes.SignTables.StartAsync(Folder);
         await SaysAsync("{server} is reachable but cannot answer: {reason}", "status", "--server", $"{withoutQueue.Address}");
         await SaysAsync(
             "{server} runs one job and takes no others. Start it with --service.",

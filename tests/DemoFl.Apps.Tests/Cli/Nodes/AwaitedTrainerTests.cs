@@ -16,7 +16,7 @@ public sealed class AwaitedTrainerTests : FolderTests
     {
         var sink = new DiagnosticSink(_ => { });
         DiagnosticSink.Current = sink;
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
         var node = federation.Start("alice", WithTrainer);
 
         await await Task.WhenAny(node, _clock.Paused);
@@ -38,7 +38,7 @@ public sealed class AwaitedTrainerTests : FolderTests
     [Fact]
     public async Task Node_ThatDoesNotStay_ExitsWithoutItsTrainer()
     {
-        await using var federation = await StandingFederation.StartAsync(Folder);
+        await using var federation = await SignTables.StartAsync(Folder);
 
         var node = federation.Start("alice", host => WithTrainer(host) with { Stays = false });
 

@@ -61,13 +61,13 @@ public sealed class DecisionRecordTests : FolderTests
     [Fact]
     public async Task Collect_RecordOfAnInterruptedCommand_IsLoggedAsUnconfirmed()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         string state = service.Folder["south"];
         var decision = new OwnerDecision("south", "01", "Request 1", "approved", "maria", Note: "", DateTimeOffset.UnixEpoch);
 
         DecisionLog.Make(state, decision, Interrupt);
 
-        await StandingFederation.PollAsync(() => Directory.GetFiles(Path.Combine(state, "decisions")) is []);
+        await Polling.UntilAsync(() => Directory.GetFiles(Path.Combine(state, "decisions")) is []);
         var logs = Directory.GetFiles(Path.Combine(state, OwnerFolder.Root), "*.jsonl", SearchOption.AllDirectories);
         Assert.Contains("Request 1. Its command was interrupted", string.Concat(logs.Select(ReadShared)), StringComparison.Ordinal);
 
@@ -90,10 +90,10 @@ public sealed class DecisionRecordTests : FolderTests
     [Fact]
     public async Task Steward_WithoutRoomForARecord_KeepsTheScopeAndTheWorkspace()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         string decisions = service.Folder["south", "decisions"];
-        await StandingFederation.PollAsync(() => Directory.GetFiles(decisions) is []);
+        await Polling.UntilAsync(() => Directory.GetFiles(decisions) is []);
         Directory.Delete(decisions);
         await File.WriteAllTextAsync(decisions, "");
         var project = Assert.Single(Commands.Projects.StewardedProject.In(service.RequestsAt("south")));
@@ -111,7 +111,7 @@ public sealed class DecisionRecordTests : FolderTests
     [Fact]
     public async Task Question_AtASiteThatCannotStoreIt_IsNotBlamedOnTheOwner()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         string[] question = ["task=regression", "formula=died ~ age"];
         await service.AskAsync(question);

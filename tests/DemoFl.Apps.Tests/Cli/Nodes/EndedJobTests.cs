@@ -35,7 +35,7 @@ public sealed class EndedJobTests : FolderTests
         // The server's highest job number is gone before the node hears of the stop.
         await queue.StopAsync(2, DateTimeOffset.UtcNow);
         await queue.DeleteAsync(2);
-        await StandingFederation.PollAsync(() => History is ["Withdrawn by the end of job 2"]);
+        await Polling.UntilAsync(() => History is ["Withdrawn by the end of job 2"]);
         Assert.Equal("withdrawn", Assert.Single(Requests).StateName);
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync("approve", $"{shown.Number}", "--state", Folder["state"]);
         Errors.ErrorTable.AssertSays(
@@ -49,7 +49,7 @@ public sealed class EndedJobTests : FolderTests
         Assert.Equal("pending", Assert.Single(Requests).StateName);
 
         await queue.StopAsync(3, DateTimeOffset.UtcNow);
-        await StandingFederation.PollAsync(() => Requests[0].Decision.State == RequestState.Withdrawn);
+        await Polling.UntilAsync(() => Requests[0].Decision.State == RequestState.Withdrawn);
         Assert.Equal("approved", Requests[0].Revoke()!.Approve()!.StateName);
     }
 
@@ -63,11 +63,11 @@ public sealed class EndedJobTests : FolderTests
         var other = federation.RunAsync(2, "dataset=trial parties=4");
         await federation.HoldAsync(2, HoldKind.Approval);
         Requests[1].Approve();
-        await StandingFederation.PollAsync(() => federation.Current.Run!.Sessions.All.Count() == 3);
+        await Polling.UntilAsync(() => federation.Current.Run!.Sessions.All.Count() == 3);
 
         await queue.StopAsync(1, DateTimeOffset.UtcNow);
 
-        await StandingFederation.PollAsync(() => History.Contains("Withdrawn by the end of job 1"));
+        await Polling.UntilAsync(() => History.Contains("Withdrawn by the end of job 1"));
         Assert.Equal(2u, Assert.Single(Requests).Ask.Job!.Job);
         federation.Suspend();
         await other;
@@ -101,7 +101,7 @@ public sealed class EndedJobTests : FolderTests
         Assert.Equal(["The analyst is not stated. Run 0f.", $"Training: 1 answer hidden in a sum, {Bytes.Show(6653520)}"], job.Lines);
     }
 
-    private static async Task WaitForApprovalAsync(StandingFederation federation, JobStore queue, string keys)
+    private static async Task WaitForApprovalAsync(HostedFederation federation, JobStore queue, string keys)
     {
         uint number = (await queue.AddAsync(new V1.JobEntry(), source: null, DateTimeOffset.UtcNow)).Number;
         var job = federation.RunAsync(number, keys);
@@ -110,13 +110,13 @@ public sealed class EndedJobTests : FolderTests
         await job;
     }
 
-    private async Task<StandingFederation> StartAsync(Func<NodeHost, NodeHost> ofAlice)
+    private async Task<HostedFederation> StartAsync(Func<NodeHost, NodeHost> ofAlice)
     {
-        var federation = await StandingFederation.StartAsync(Folder);
+        var federation = await SignTables.StartAsync(Folder);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
         _ = federation.Start("alice", Remembered);
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
+        Array.ForEach(SignTables.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
         return federation;
 
         NodeHost Remembered(NodeHost host)

@@ -24,7 +24,7 @@ public sealed class GatewayFaultTests : FolderTests
     {
         using var authority = FederationAuthority.CreateAuthority("x", TimeSpan.FromDays(90), DateTimeOffset.UtcNow);
         using var certificate = FederationAuthority.IssueServer(authority, ["127.0.0.1"], TimeSpan.FromDays(9), DateTimeOffset.UtcNow);
-        await using var federation = await StandingFederation.StartAsync(Folder, certificate: hasTls ? certificate : null);
+        await using var federation = await SignTables.StartAsync(Folder, certificate: hasTls ? certificate : null);
         await using var pages = await StartPagesAsync(hasTls ? certificate : null);
         await using var http1 = await ForeignServer.StartAsync(502, certificate);
         Uri[] strangers = hasTls ? [new(pages.Urls.Single()), new(http1.Urls.Single())] : [new(pages.Urls.Single())];
@@ -51,7 +51,7 @@ public sealed class GatewayFaultTests : FolderTests
         using var authority = FederationAuthority.CreateAuthority("x", TimeSpan.FromDays(90), DateTimeOffset.UtcNow);
         using var other = FederationAuthority.CreateAuthority("y", TimeSpan.FromDays(90), DateTimeOffset.UtcNow);
         using var certificate = FederationAuthority.IssueServer(authority, ["127.0.0.1"], TimeSpan.FromDays(9), DateTimeOffset.UtcNow);
-        await using var federation = await StandingFederation.StartAsync(Folder, certificate: certificate);
+        await using var federation = await SignTables.StartAsync(Folder, certificate: certificate);
         var address = new Uri($"{scheme}://127.0.0.1:{federation.Address.Port}");
 
         var refusal = await Assert.ThrowsAsync<CliException>(() => RunAsync("alice", address, other, hasArrived: () => false));
@@ -121,7 +121,7 @@ public sealed class GatewayFaultTests : FolderTests
         Task node = host.RunAsync(logging, stop.Token);
         try
         {
-            await StandingFederation.PollAsync(() => node.IsCompleted || hasArrived());
+            await Polling.UntilAsync(() => node.IsCompleted || hasArrived());
             if (node.IsCompleted)
             {
                 await node;

@@ -10,10 +10,10 @@ public sealed class LostBudgetTests : FolderTests
     public async Task PrivateJob_DisclosureLogEmptiedAfterAnEarlierJob_IsRefusedBeforeTheNodeJoins()
     {
         const string Job = "dataset=trial model=softmax epsilon=1 rounds=1";
-        await using var sites = await StandingFederation.StartAsync(Folder);
+        await using var sites = await SignTables.StartAsync(Folder);
         sites.WriteTables("trial", 1);
         sites.WriteTables("registry", 1);
-        Array.ForEach(StandingFederation.Names, name => _ = sites.Start(name, host => host with { KeepsBook = true }));
+        sites.StartAll(host => host with { KeepsBook = true });
         await sites.RunAsync(1, Job);
         File.WriteAllText(Folder["alice-trial.csv.book"], "");
 
@@ -28,12 +28,11 @@ public sealed class LostBudgetTests : FolderTests
     public async Task PrivateJob_DisclosureLogEmptiedBetweenItsTurns_IsRefusedBeforeTheNodeRejoins()
     {
         const string Job = "dataset=trial model=softmax epsilon=1 rounds=50";
-        await using var sites = await StandingFederation.StartAsync(Folder);
+        await using var sites = await SignTables.StartAsync(Folder);
         sites.WriteTables("trial", 1);
         sites.WriteTables("registry", 1);
-        Array.ForEach(StandingFederation.Names, name => _ = sites.Start(name, host => host with { KeepsBook = true }));
-        sites.SuspendAfter = 2;
-        Assert.Null(await sites.RunAsync(1, Job));
+        sites.StartAll(host => host with { KeepsBook = true });
+        Assert.Null(await sites.RunUntilRoundAsync(1, Job, round: 2));
         File.WriteAllText(Folder["alice-trial.csv.book"], "");
 
         var job = sites.RunAsync(1, Job);
@@ -48,7 +47,7 @@ public sealed class LostBudgetTests : FolderTests
     {
         string book = Folder["alice-trial.csv.book"];
         OwnerBook.Open(book).Spend(PrivacySpending.Pure(9), PrivacyBudget.Usual);
-        await using (var idle = await StandingFederation.StartAsync(Folder))
+        await using (var idle = await SignTables.StartAsync(Folder))
         {
             idle.WriteTables("trial", 1);
             idle.WriteTables("registry", 1);
@@ -58,7 +57,7 @@ public sealed class LostBudgetTests : FolderTests
         }
 
         Assert.True(File.Exists($"{book}.last-seen"));
-        await using var sites = await StandingFederation.StartAsync(Folder);
+        await using var sites = await SignTables.StartAsync(Folder);
         _ = sites.Start("alice", host => host with { KeepsBook = true });
         var job = sites.RunAsync(1, "dataset=trial model=softmax epsilon=3 rounds=1");
 
@@ -73,7 +72,7 @@ public sealed class LostBudgetTests : FolderTests
     {
         string book = Folder["alice-trial.csv.book"];
         OwnerBook.Open(book).Spend(PrivacySpending.Pure(9), PrivacyBudget.Usual);
-        await using (var idle = await StandingFederation.StartAsync(Folder))
+        await using (var idle = await SignTables.StartAsync(Folder))
         {
             idle.WriteTables("trial", 1);
             idle.WriteTables("registry", 1);

@@ -17,7 +17,7 @@ public sealed class MembershipTests : FolderTests
 
     private static readonly string ProgramVersion = typeof(NodeHost).Assembly.GetName().Version!.ToString(3);
     private static readonly IdentityKey Organiser = IdentityKey.Create();
-    private static readonly string[] Founders = ["hub", .. StandingFederation.Names];
+    private static readonly string[] Founders = ["hub", .. SignTables.Names];
 
     private readonly Dictionary<string, RosterTrust> _trusts = [];
     private readonly ConcurrentQueue<string?> _said = [];
@@ -56,7 +56,7 @@ public sealed class MembershipTests : FolderTests
         await UntilAsync(() => federation.Current.StatusFor(caller: null).NodesKeyed == 4);
 
         var second = Sign(first, Founders);
-        Array.ForEach(StandingFederation.Names, name => _trusts[name].Store!.Offer(second));
+        Array.ForEach(SignTables.Names, name => _trusts[name].Store!.Offer(second));
 
         await UntilAsync(() => Said("'dave", "was removed from the federation") > 0);
         federation.Suspend();
@@ -196,7 +196,7 @@ public sealed class MembershipTests : FolderTests
 
         federation.Current.Run!.Sessions.All.ToList().ForEach(session => session.Send(new V1.ServerFrame { Roster = text }));
 
-        await UntilAsync(() => StandingFederation.Names.All(name => Said($"{name} refuses the server", reason) > 0));
+        await UntilAsync(() => SignTables.Names.All(name => Said($"{name} refuses the server", reason) > 0));
         Assert.All(_trusts.Values, trust => Assert.Same(second, trust.Store!.Current));
         federation.Suspend();
         await running;
@@ -224,9 +224,9 @@ public sealed class MembershipTests : FolderTests
         await using var federation = await StartAsync(first, first);
         await federation.UntilAsync(presence => presence.Online.Count == 3);
         using var elsewhere = new TemporaryFolder();
-        await using var next = await StandingFederation.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
+        await using var next = await SignTables.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
 
-        var content = Sign(first, ["hub-2", .. StandingFederation.Names]).Content with { Servers = [new("hub-2", next.Address)] };
+        var content = Sign(first, ["hub-2", .. SignTables.Names]).Content with { Servers = [new("hub-2", next.Address)] };
         _trusts["hub"].Store!.Offer(SignedRoster.Sign(content, Organiser, first));
 
         await next.UntilAsync(presence => presence.Online.Count == 3);
@@ -238,9 +238,9 @@ public sealed class MembershipTests : FolderTests
     {
         var first = Sign(null, Founders);
         using var log = new LogBook(LogLevel.Information);
-        await using var follower = await StandingFederation.StartAsync(Folder, Signed("hub", first), KeyOf("hub"), follows: true, log);
+        await using var follower = await SignTables.StartAsync(Folder, Signed("hub", first), KeyOf("hub"), follows: true, log);
         using var elsewhere = new TemporaryFolder();
-        await using var next = await StandingFederation.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
+        await using var next = await SignTables.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
         var content = Sign(first, ["hub-2", .. Founders]).Content with { Servers = [new("hub-2", next.Address)] };
         Array.ForEach(["hub", "next"], name => _trusts[name].Store!.Offer(SignedRoster.Sign(content, Organiser, first)));
         Array.ForEach(["trial", "registry"], dataset => follower.WriteTables(dataset, 1));
@@ -316,14 +316,14 @@ public sealed class MembershipTests : FolderTests
         void Replace(string text) => File.Move(Folder.Write("next.yaml", text), file, overwrite: true);
     }
 
-    private static string StatusOf(StandingFederation federation) =>
+    private static string StatusOf(HostedFederation federation) =>
         StatusCommand.TextOf(
             new V1.FederationStatus { Nodes = { federation.Current.Nodes }, Members = { federation.Current.Attendance!.List() } }
         );
 
     private static async Task UntilAsync(Func<bool> holds)
     {
-        using var late = new CancellationTokenSource(StandingFederation.Patience);
+        using var late = new CancellationTokenSource(Timeouts.Hang);
         while (!holds())
         {
             await Task.Delay(20, late.Token);
@@ -347,20 +347,20 @@ public sealed class MembershipTests : FolderTests
     private RosterTrust Signed(string name, SignedRoster roster) =>
         _trusts[name] = new RosterTrust(new RosterStore(roster, Folder[$"{name}-rosters"]));
 
-    private async Task<StandingFederation> StartAsync(SignedRoster forServer, SignedRoster? forNodes)
+    private async Task<HostedFederation> StartAsync(SignedRoster forServer, SignedRoster? forNodes)
     {
-        var federation = await StandingFederation.StartAsync(Folder, Signed("hub", forServer), KeyOf("hub"));
+        var federation = await SignTables.StartAsync(Folder, Signed("hub", forServer), KeyOf("hub"));
         foreach (string dataset in (string[])["trial", "registry"])
         {
             federation.WriteTables(dataset, 1);
             File.Copy(Folder[$"alice-{dataset}.csv"], Folder[$"dave-{dataset}.csv"]);
         }
 
-        Array.ForEach(forNodes is null ? [] : StandingFederation.Names, name => Start(federation, name, Signed(name, forNodes!)));
+        Array.ForEach(forNodes is null ? [] : SignTables.Names, name => Start(federation, name, Signed(name, forNodes!)));
         return federation;
     }
 
-    private void Start(StandingFederation federation, string name, RosterTrust trust, DataOwner? owner = null) =>
+    private void Start(HostedFederation federation, string name, RosterTrust trust, DataOwner? owner = null) =>
         _ = federation.Start(name, host =>
             host with
             {

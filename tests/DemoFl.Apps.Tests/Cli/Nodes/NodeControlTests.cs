@@ -7,7 +7,7 @@ using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Rounds.Functions;
 using DemoFl.Sites;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 using HoldKind = DemoFl.V1.HoldKind;
 
 namespace DemoFl.Cli.Tests.Nodes;
@@ -33,7 +33,7 @@ public sealed class NodeControlTests : FolderTests
         await _ended.Task.WaitAsync(Timeouts.Hang);
         await UntilWaitingAsync(federation, "south (its owner has paused the node)");
         await federation.RestartAsync("south");
-        await StandingFederation.PollAsync(() => Refusals("south") > 0);
+        await Polling.UntilAsync(() => Refusals("south") > 0);
         Assert.False(call.IsCompleted);
         Assert.Equal(0, Vectors("south"));
 
@@ -42,7 +42,7 @@ public sealed class NodeControlTests : FolderTests
         Assert.Equal(TotalAge, await call);
         Assert.DoesNotContain(federation.Requests, request => request.IsPending);
         string by = ShownRequest.CommandLineUser;
-        await StandingFederation.PollAsync(() => HistoryOf(federation.Hosts["south"]).Length == 3);
+        await Polling.UntilAsync(() => HistoryOf(federation.Hosts["south"]).Length == 3);
         Assert.Equal([$"Resumed by {by}", $"Paused by {by}", $"Approved by {by}"], HistoryOf(federation.Hosts["south"]));
     }
 
@@ -58,17 +58,17 @@ public sealed class NodeControlTests : FolderTests
         await _ended.Task.WaitAsync(Timeouts.Hang);
         await UntilWaitingAsync(federation, "south (refused: its owner has left the job)");
         await federation.RestartAsync("south");
-        await StandingFederation.PollAsync(() => Refusals("south") > 0);
+        await Polling.UntilAsync(() => Refusals("south") > 0);
         Assert.Equal(0, Vectors("south"));
-        var other = (await federation.OpenAsync()).CallAsync(Summed("total"), default);
-        await federation.ApproveAsync();
+        var other = (await federation.OpenFunctionsAsync()).CallAsync(Summed("total"), default);
+        await federation.ApproveAllAsync();
         Assert.Equal(TotalAge, NumberIn((await other).Value));
         Assert.False(call.IsCompleted);
 
         var south = new NodeControls(Folder["state"], "south");
         Assert.Equal(2u, Assert.Single(south.RunningJobs()).Number);
         await federation.Client.StopAsync(2);
-        await StandingFederation.PollAsync(() => south.RunningJobs() is []);
+        await Polling.UntilAsync(() => south.RunningJobs() is []);
     }
 
     /// <summary>With three sites, alice also leads. A node for one job has no presence stream until it is paused.</summary>
@@ -162,7 +162,7 @@ public sealed class NodeControlTests : FolderTests
 
     private static string[] HistoryOf(NodeHost host) => [.. new LogPanels(host).Decisions().Entries.Select(entry => entry.Title)];
 
-    private static async Task UntilWaitingAsync(FunctionsFederation federation, string text)
+    private static async Task UntilWaitingAsync(HostedFederation federation, string text)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
         while (!(await federation.Client.ShowAsync(1)).Waiting.Contains(text, StringComparison.Ordinal))
@@ -191,27 +191,27 @@ public sealed class NodeControlTests : FolderTests
     }
 
     /// <summary>The result is the number of vectors and sums that alice had sent by then.</summary>
-    private Task<int> ActOnceAfterRound(StandingFederation federation, ulong round, Action act)
+    private Task<int> ActOnceAfterRound(HostedFederation federation, ulong round, Action act)
     {
         var sent = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
-        federation.AtAlice = happened =>
+        federation.Observe = SignTables.AtAlice(happened =>
         {
             if (happened is NodeEvent.RoundEnded ended && ended.Round.Value >= round && !sent.Task.IsCompleted)
             {
                 act();
                 sent.SetResult(Vectors("alice"));
             }
-        };
+        });
         return sent.Task;
     }
 
-    private async Task<StandingFederation> StartTrainingAsync(Func<NodeHost, NodeHost> ofAlice, Protocol.NodePolicy? ofOthers = null)
+    private async Task<HostedFederation> StartTrainingAsync(Func<NodeHost, NodeHost> ofAlice, Protocol.NodePolicy? ofOthers = null)
     {
-        var federation = await StandingFederation.StartAsync(Folder);
+        var federation = await SignTables.StartAsync(Folder);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
         _ = federation.Start("alice", ofAlice);
-        foreach (string name in StandingFederation.Names[1..])
+        foreach (string name in SignTables.Names[1..])
         {
             _ = federation.Start(name, host => host with { Allowed = ["study"], Floors = ofOthers ?? host.Floors });
         }
@@ -219,19 +219,18 @@ public sealed class NodeControlTests : FolderTests
         return federation;
     }
 
-    private async Task<FunctionsFederation> StartServiceAsync()
+    private async Task<HostedFederation> StartServiceAsync()
     {
         var federation = await StartAsync(Folder);
-        federation.Functions = SumAgesAsync;
-        federation.StartAll();
+        federation.StartAll(WithFunctions(SumAgesAsync));
         return federation;
     }
 
-    private async Task<Task<double>> CallUntilSouthComputesAsync(FunctionsFederation federation)
+    private async Task<Task<double>> CallUntilSouthComputesAsync(HostedFederation federation)
     {
-        var job = await federation.OpenAsync("max-calls=1");
+        var job = await federation.OpenFunctionsAsync("max-calls=1");
         var total = TotalAsync();
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         await _begun.Task.WaitAsync(Timeouts.Hang);
         return total;
 

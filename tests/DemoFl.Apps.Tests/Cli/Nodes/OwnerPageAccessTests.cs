@@ -225,11 +225,11 @@ public sealed class OwnerPageAccessTests : FolderTests
         using var stopped = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         stopped.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         using var elsewhere = new TemporaryFolder();
-        await using var sites = await StandingFederation.StartAsync(Folder);
+        await using var sites = await SignTables.StartAsync(Folder);
         sites.WriteTables("trial", 1);
         sites.WriteTables("registry", 1);
         RunningNode? node = null;
-        await using (var server = await StandingFederation.StartAsync(elsewhere))
+        await using (var server = await SignTables.StartAsync(elsewhere))
         {
             _ = sites.Start("alice", host =>
                 host with

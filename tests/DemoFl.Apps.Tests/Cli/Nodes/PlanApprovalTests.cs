@@ -79,9 +79,9 @@ public sealed class PlanApprovalTests : FolderTests
     }
 
     /// <summary>Alice keeps a disclosure log and allows no task by an option. The others keep none, and allow plans.</summary>
-    private async Task<StandingFederation> StartAsync(string policy, Func<NodeHost, NodeHost>? change = null, string lastRow = "")
+    private async Task<HostedFederation> StartAsync(string policy, Func<NodeHost, NodeHost>? change = null, string lastRow = "")
     {
-        var federation = await StandingFederation.StartAsync(Folder);
+        var federation = await SignTables.StartAsync(Folder);
         federation.WriteTables("trial", 1, lastRow);
         federation.WriteTables("registry", 1);
         _ = federation.Start(
@@ -89,7 +89,7 @@ public sealed class PlanApprovalTests : FolderTests
             host => (change ?? (same => same))(host with { KeepsBook = true, Allowed = [] }),
             PolicyReader.Read(Folder.Write("policy.yaml", policy))
         );
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
+        Array.ForEach(SignTables.Names[1..], name => federation.Start(name, host => host with { Allowed = ["study"] }));
         return federation;
     }
 }

@@ -20,7 +20,7 @@ public sealed class RowGuaranteeTests : FolderTests
     [Fact]
     public async Task Node_WhosePersonsHaveSeveralRows_AsksItsOwnerBeforeItJoinsAndAgainWhenOneHasMore()
     {
-        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
         string table = service.Folder.Write("north.csv", Visits);
         string schema = Folder.Write("s.json", Schema);
         string[] job = ["project=none", "task=statistics", $"schema={schema}", "epsilon=1", "sites=east,north,south"];

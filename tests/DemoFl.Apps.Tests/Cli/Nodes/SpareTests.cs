@@ -20,7 +20,7 @@ public sealed class SpareTests : FolderTests
         await using var federation = await StartAsync(approver: null);
         string status = StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes } });
         Assert.Contains("uni: online; a spare without data", status, StringComparison.Ordinal);
-        Assert.Equal(StandingFederation.Names, federation.Current.Presence.Online.Select(node => node.Name));
+        Assert.Equal(SignTables.Names, federation.Current.Presence.Online.Select(node => node.Name));
         string[] jobs =
         [
             $"{Network} epsilon=3",
@@ -64,7 +64,7 @@ public sealed class SpareTests : FolderTests
     [InlineData("uni", true, true, "The roster lists 'uni' as a spare")]
     public async Task Join_RoleThatNoRosterGives_IsRejected(string name, bool hasRoster, bool hasData, string reason)
     {
-        await using var federation = await StandingFederation.StartAsync(Folder, hasRoster ? Trust() : null);
+        await using var federation = await SignTables.StartAsync(Folder, hasRoster ? Trust() : null);
         var data = new DataSettings(new Dictionary<string, string> { [DataSettings.Unnamed] = "generated:train=50" }, new(), 1);
         var job = federation.RunAsync(1, Network);
 
@@ -75,13 +75,13 @@ public sealed class SpareTests : FolderTests
         await job;
     }
 
-    private async Task<StandingFederation> StartAsync(string? approver)
+    private async Task<HostedFederation> StartAsync(string? approver)
     {
         var trust = Trust();
-        var federation = await StandingFederation.StartAsync(Folder, trust);
+        var federation = await SignTables.StartAsync(Folder, trust);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", 1);
-        foreach (string site in StandingFederation.Names)
+        foreach (string site in SignTables.Names)
         {
             _ = federation.Start(site, host =>
                 host with
@@ -102,7 +102,7 @@ public sealed class SpareTests : FolderTests
     {
         var roster = Roster.Empty;
         Directory.CreateDirectory(Folder["keys"]);
-        foreach (string name in StandingFederation.Names.Concat(Spares))
+        foreach (string name in SignTables.Names.Concat(Spares))
         {
             using var key = IdentityKey.LoadOrCreate(Folder["keys", $"{name}.key"]);
             roster = roster.With(new RosterEntry(name, key.PublicKey.ToArray()) { IsSpare = Spares.Contains(name) });

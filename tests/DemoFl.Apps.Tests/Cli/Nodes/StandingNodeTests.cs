@@ -23,9 +23,8 @@ public sealed class StandingNodeTests : FolderTests
     public async Task Job_TableChangesWhileItIsSuspended_KeepsItsVersionAndOtherJobsReadTheNewOne(string keys, string file)
     {
         await using var federation = await StartAsync();
-        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
-        federation.SuspendAfter = 2;
-        Assert.Null(await federation.RunAsync(1, $"dataset=trial {keys}"));
+        federation.StartAll();
+        Assert.Null(await federation.RunUntilRoundAsync(1, $"dataset=trial {keys}", round: 2));
 
         File.Copy(Folder["alice-trial.csv"], Folder["before.csv"]);
         federation.WriteTables("trial", -1);
@@ -40,7 +39,7 @@ public sealed class StandingNodeTests : FolderTests
     public async Task Job_UnlistedDataset_TrainsOnItAndStatusShowsOnlyListedOnes()
     {
         await using var federation = await StartAsync();
-        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
+        federation.StartAll();
         await federation.UntilAsync(presence => presence.Online.Count == 3);
         string status = StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes } });
         Assert.Contains("sites     alice: online; datasets trial\n", status, StringComparison.Ordinal);
@@ -86,7 +85,7 @@ public sealed class StandingNodeTests : FolderTests
         using var impostor = new DataOwner(null, Folder["other-keys"]);
         using var messages = new FirstLine();
         _ = federation.Start("alice", host => host with { Owner = impostor, Messages = messages });
-        Assert.StartsWith("Not admitted", await messages.Line.Task.WaitAsync(StandingFederation.Patience), StringComparison.Ordinal);
+        Assert.StartsWith("Not admitted", await messages.Line.Task.WaitAsync(Timeouts.Hang), StringComparison.Ordinal);
         Assert.Single(federation.Current.Presence.Online);
     }
 
@@ -112,7 +111,7 @@ public sealed class StandingNodeTests : FolderTests
     {
         await using var federation = await StartAsync();
         federation.WriteTables("trial", 1, "secret,yes\n");
-        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
+        federation.StartAll();
         var job = federation.RunAsync(1, Trial);
         Assert.Equal(
             "its table does not fit the schema: the column 'x' has a value that is not a number; "
@@ -132,7 +131,7 @@ public sealed class StandingNodeTests : FolderTests
     {
         const string Keys = $"{Trial} purpose=Stroke";
         await using var federation = await StartAsync();
-        Array.ForEach(StandingFederation.Names, name => federation.Start(name, host => host with { RequiresApproval = name == "alice" }));
+        Array.ForEach(SignTables.Names, name => federation.Start(name, host => host with { RequiresApproval = name == "alice" }));
         var request = await RequestAsync(federation, 1, Keys);
         Assert.Equal(("ana", "Stroke", "trial"), (request.Text("author"), request.Text("purpose"), request.Text("dataset")));
         Assert.Contains("lr=0.5", request["settings"]!.AsArray().GetValues<string>());
@@ -181,7 +180,7 @@ public sealed class StandingNodeTests : FolderTests
     {
         await using var federation = await StartAsync();
         _ = federation.Start("alice", host => host with { KeepsBook = true, TrainsUnasked = false, Allowed = ["training"] });
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name, host => host with { KeepsBook = true }));
+        Array.ForEach(SignTables.Names[1..], name => federation.Start(name, host => host with { KeepsBook = true }));
 
         var job = federation.RunAsync(1, Trial);
         await federation.HoldAsync(1, HoldKind.Approval);
@@ -213,10 +212,10 @@ public sealed class StandingNodeTests : FolderTests
         DiagnosticSink.Current = new DiagnosticSink(shown.Enqueue);
         await using var federation = await StartAsync();
         _ = federation.Start("alice", host => host with { RequiresApproval = true, KeepsBook = true });
-        Array.ForEach(StandingFederation.Names[1..], name => federation.Start(name));
+        Array.ForEach(SignTables.Names[1..], name => federation.Start(name));
         var approvals = ConsentPlace.OfJobs(Folder["state"], "alice").Approvals;
         NodeEvent.Declined? declined = null;
-        federation.AtAlice = happened =>
+        federation.Observe = SignTables.AtAlice(happened =>
         {
             switch (happened)
             {
@@ -231,7 +230,7 @@ public sealed class StandingNodeTests : FolderTests
                     federation.Suspend();
                     break;
             }
-        };
+        });
         var job = federation.RunAsync(1, Trial);
         await federation.HoldAsync(1, HoldKind.Approval);
         await ApproveAsync("1");
@@ -258,15 +257,15 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Equal(["Job 1.", "Job 2."], shown);
     }
 
-    private async Task<StandingFederation> StartAsync(LogBook? log = null)
+    private async Task<HostedFederation> StartAsync(LogBook? log = null)
     {
-        var federation = await StandingFederation.StartAsync(Folder, log: log);
+        var federation = await SignTables.StartAsync(Folder, log: log);
         federation.WriteTables("trial", 1);
         federation.WriteTables("registry", -1);
         return federation;
     }
 
-    private async Task<JsonObject> RequestAsync(StandingFederation federation, uint number, string keys)
+    private async Task<JsonObject> RequestAsync(HostedFederation federation, uint number, string keys)
     {
         var job = federation.RunAsync(number, keys);
         await federation.HoldAsync(number, HoldKind.Approval);

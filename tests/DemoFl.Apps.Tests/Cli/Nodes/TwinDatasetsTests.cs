@@ -13,16 +13,16 @@ public sealed class TwinDatasetsTests : FolderTests
     public async Task Job_OnASecondTableWithTheSameRows_WaitsForThatOwnerOnce(string key)
     {
         string job = $"model=softmax rounds=1 {key}";
-        await using var sites = await StandingFederation.StartAsync(Folder);
+        await using var sites = await SignTables.StartAsync(Folder);
         sites.ComparesDatasets = true;
-        foreach (var (seed, name) in StandingFederation.Names.Index())
+        foreach (var (seed, name) in SignTables.Names.Index())
         {
             WriteTable($"{name}-trial.csv", seed, rows: 100);
             WriteTable($"{name}-registry.csv", name == "alice" ? seed : seed + 10, rows: 101);
         }
 
         var strict = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
-        Array.ForEach(StandingFederation.Names, name => _ = sites.Start(name, host => host with { KeepsBook = true }, strict));
+        sites.StartAll(host => host with { KeepsBook = true }, strict);
         Assert.NotNull(await sites.RunAsync(1, $"dataset=trial {job}"));
 
         var second = sites.RunAsync(2, $"dataset=registry {job}");

@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting;
 using DemoFl.Rounds.Functions;
 using Microsoft.Extensions.Time.Testing;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 
 namespace DemoFl.JobCode.Tests;
 
@@ -185,7 +184,7 @@ public sealed class CallAccountTests : FolderTests
         await round.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
         result.SetException(new CallFaultException(CallFault.TooManyRows, "it has failed"));
-        await StandingFederation.PollAsync(() => !running.IsBusy);
+        await Polling.UntilAsync(() => !running.IsBusy);
 
         await Assert.ThrowsAsync<CallFaultException>(Repeat);
         Assert.Equal(3, NumberIn(await Repeat()));

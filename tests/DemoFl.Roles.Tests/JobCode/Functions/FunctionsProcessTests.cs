@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using DemoFl.Rounds.Functions;
 using DemoFl.Storage;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 
 namespace DemoFl.JobCode.Tests;
 

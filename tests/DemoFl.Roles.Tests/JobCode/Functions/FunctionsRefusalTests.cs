@@ -159,7 +159,7 @@ public sealed class FunctionsRefusalTests : CodeFolderTests
         public SiteVersions Versions => SiteVersions.None;
 
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) =>
-            Task.FromResult(CallBroadcast.Of(Terms, FunctionCall.Of(0, FunctionsFederation.Summed("f"))).Bytes);
+            Task.FromResult(CallBroadcast.Of(Terms, FunctionCall.Of(0, FunctionSites.Summed("f"))).Bytes);
 
         public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
             throw new NotSupportedException();

@@ -1,12 +1,11 @@
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.OwnerPage;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Hosting;
 using DemoFl.Privacy;
 using DemoFl.Rounds.Functions;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 
 namespace DemoFl.JobCode.Tests;
 
@@ -25,7 +24,7 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     {
         await using var federation = await StartWithFunctionsAsync();
         string purpose = $"purpose={string.Join(' ', Enumerable.Range(0, 40))}";
-        var job = await federation.OpenAsync("released=oldest", "released-rows=2", "max-calls=4", purpose);
+        var job = await federation.OpenFunctionsAsync("released=oldest", "released-rows=2", "max-calls=4", purpose);
         var first = job.CallAsync(Summed("total"), default);
         var screen = (await federation.PendingAsync(3))[0].Text.Summary.ToDictionary(line => line.Label, line => line.Text);
         Assert.Equal(0, _computed);
@@ -34,13 +33,13 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Assert.Equal("HIGH", screen["Risk"]);
         Assert.InRange(screen.Sum(line => 1 + line.Value.Split(' ').Length), 0, 150);
 
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         Assert.Equal(TotalAge, NumberIn((await first).Value));
         var released = (TableValue)(await job.CallAsync(Oldest, default)).Value;
         Assert.Equal([20, 40, 60], released.Columns[1].Numbers);
         Assert.Equal(CallFault.UnknownFunction, await FaultAsync(job, Oldest with { Function = "total" }));
         Assert.Equal(CallFault.Exception, await FaultAsync(job, Summed("raise")));
-        await StandingFederation.PollAsync(() => federation.HistoryOf("south").Failure is not []);
+        await Polling.UntilAsync(() => federation.CallsAt("south").Failure is not []);
         Assert.Equal(TotalAge, NumberIn((await job.CallAsync(Summed("total"), default)).Value));
         Assert.Equal(CallFault.Limit, await FaultAsync(job, Summed("total")));
 
@@ -64,9 +63,9 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         );
 
         await job.CloseAsync();
-        await StandingFederation.PollAsync(() => Directory.GetDirectories(FunctionsOffer.ResultsOf(federation.State, "south")) is []);
+        await Polling.UntilAsync(() => Directory.GetDirectories(FunctionsOffer.ResultsOf(federation.State, "south")) is []);
 
-        await federation.OpenAsync("released=oldest", "released-rows=2", "max-calls=5", purpose);
+        await federation.OpenFunctionsAsync("released=oldest", "released-rows=2", "max-calls=5", purpose);
         var repeated = (await federation.PendingAsync(3))[0].Difference!.Summary;
         Assert.Equal(["Risk", "From", "Answers", "Finding", "Advice", "Also", "Rest"], repeated.Select(line => line.Label));
     }
@@ -75,9 +74,9 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Restart_ChangedTableOrResumedJob_KeepsTheDigestAndTheCounts()
     {
         await using var federation = await StartWithFunctionsAsync();
-        var job = await federation.OpenAsync("max-calls=2");
+        var job = await federation.OpenFunctionsAsync("max-calls=2");
         var first = job.CallAsync(Summed("total"), default);
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         await first;
 
         string rows = await File.ReadAllTextAsync(Folder["south.csv"]);
@@ -89,13 +88,13 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Assert.Equal(TotalAge, NumberIn((await job.CallAsync(Summed("total"), default)).Value));
 
         await federation.Client.StopAsync(1);
-        await StandingFederation.PollAsync(() => federation.Requests is []);
+        await Polling.UntilAsync(() => federation.Requests is []);
         job = await federation.AttachAsync(1);
         await job.SkipStoredAsync(default);
         var third = FaultAsync(job, Summed("total"));
         var details = (await federation.PendingAsync(3))[0].Ask.Job!.Reveals;
         Assert.Contains("The job is resumed, and has used 2 calls and 2 numbers.", details);
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         Assert.Equal(CallFault.Limit, await third);
     }
 
@@ -103,9 +102,9 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Revoke_AfterACallThatHung_EndsTheJob()
     {
         await using var federation = await StartWithFunctionsAsync();
-        var job = await federation.OpenAsync("call-deadline=1s");
+        var job = await federation.OpenFunctionsAsync("call-deadline=1s");
         var hung = FaultAsync(job, Summed("hang"));
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         Assert.Equal(CallFault.Timeout, await hung);
         Assert.Equal(TotalAge, NumberIn((await job.CallAsync(Summed("total"), default)).Value));
 
@@ -118,9 +117,9 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Call_WithMoreRowsThanTheOwnerWasShown_ReleasesNothing()
     {
         await using var federation = await StartWithFunctionsAsync();
-        var job = await federation.OpenAsync("released=all", "released-rows=19");
+        var job = await federation.OpenFunctionsAsync("released=all", "released-rows=19");
         var call = FaultAsync(job, new CallRequest("all", new MapValue(), ResultLayout.Of(AgeTable(0), maxRows: 20)));
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
 
         Assert.Equal(CallFault.TooManyRows, await call);
     }
@@ -133,8 +132,8 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     public async Task Job_CohortThatASiteCannotGive_FailsOnlyAfterTheApproval(string key, string? columns, string reason)
     {
         await using var federation = await StartWithFunctionsAsync(new OwnerPolicy { Columns = columns?.Split(',') });
-        var call = (await federation.OpenAsync(key)).CallAsync(Summed("total"), default);
-        await federation.ApproveAsync();
+        var call = (await federation.OpenFunctionsAsync(key)).CallAsync(Summed("total"), default);
+        await federation.ApproveAllAsync();
 
         Assert.Contains(reason, (await Assert.ThrowsAsync<CliException>(() => call)).Message, StringComparison.Ordinal);
         Assert.Empty(CallHistory.In(federation.State, node => node == "east"));
@@ -158,16 +157,15 @@ public sealed class SiteFunctionsTests : CodeFolderTests
         Directory.CreateDirectory(Folder["tables"]);
         File.Move(Folder["south.csv"], variables["TABLE"]);
         File.CreateSymbolicLink(Folder["south.csv"], variables["TABLE"]);
-        federation.Code = Settings with { Variables = variables, Folders = [Folder["tables"]] };
-        federation.Start("south", new OwnerPolicy { Columns = ["age", "secret"] });
-        federation.Code = Settings with { Variables = variables };
-        Array.ForEach(Names[..2], name => federation.Start(name));
+        var withTable = WithCode(Settings with { Variables = variables, Folders = [Folder["tables"]] });
+        _ = federation.Start("south", withTable, new OwnerPolicy { Columns = ["age", "secret"] });
+        Array.ForEach(Names[..2], name => federation.Start(name, WithCode(Settings with { Variables = variables })));
 
-        var job = await federation.OpenAsync($"code={Folder["code"]}");
+        var job = await federation.OpenFunctionsAsync($"code={Folder["code"]}");
         var call = job.CallAsync(Summed("total"), default);
         await federation.PendingAsync(3);
         Assert.Equal(3, InterpreterStarts);
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         Assert.Equal(TotalAge, NumberIn((await call).Value));
 
         await UntilDaemonsAsync(3);
@@ -183,11 +181,10 @@ public sealed class SiteFunctionsTests : CodeFolderTests
     private static async Task<CallFault> FaultAsync(DrivenJob job, CallRequest call) =>
         (await Assert.ThrowsAsync<CallFailedException>(() => job.CallAsync(call, default))).Faults.Values.Distinct().Single();
 
-    private async Task<FunctionsFederation> StartWithFunctionsAsync(OwnerPolicy? policy = null)
+    private async Task<HostedFederation> StartWithFunctionsAsync(OwnerPolicy? policy = null)
     {
         var federation = await StartAsync(Folder);
-        federation.Functions = CallAsync;
-        federation.StartAll(policy);
+        federation.StartAll(WithFunctions(CallAsync), policy);
         return federation;
     }
 

@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.JobCode.Tests;
 using DemoFl.Privacy;
-using static DemoFl.Sites.Tests.Disclosure.StrictConsortium;
+using static DemoFl.Sites.Tests.Disclosure.StrictOwners;
 
 namespace DemoFl.Sites.Tests.Disclosure;
 
@@ -131,7 +130,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
         bool isTold = false;
         consortium.Absent = "south";
         var code = consortium.RunAsync(JobKind.Code, Three, request => !(isTold = TellsOfRows(request)));
-        await StandingFederation.PollAsync(() => consortium.IsAsked);
+        await Polling.UntilAsync(() => consortium.IsAsked);
 
         consortium.ChangeRows(1);
         Assert.True(await consortium.RunAsync(JobKind.Question, Three, _ => true));
@@ -197,7 +196,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
 
     /// <summary>North approves a job, which then waits for the absent owner while another job is answered.</summary>
     private static async Task AssertAsksAgainAsync(
-        StrictConsortium consortium,
+        StrictOwners consortium,
         JobKind kind,
         string sites,
         string absent,
@@ -318,7 +317,7 @@ public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
     }
 
     /// <summary>Runs a job that reveals no difference, or none that is new.</summary>
-    private static async Task<string?> RepeatAsync(StrictConsortium consortium, JobKind kind, string sites)
+    private static async Task<string?> RepeatAsync(StrictOwners consortium, JobKind kind, string sites)
     {
         string? finding = null;
         bool hasResult = await consortium.RunAsync(kind, sites, Approves);

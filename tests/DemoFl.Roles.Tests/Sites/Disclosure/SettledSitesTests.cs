@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using DemoFl.Consent;
 using DemoFl.JobCode;
 using DemoFl.Jobs;
-using static DemoFl.Sites.Tests.Disclosure.StrictConsortium;
+using static DemoFl.Sites.Tests.Disclosure.StrictOwners;
 
 namespace DemoFl.Sites.Tests.Disclosure;
 

@@ -10,7 +10,7 @@ public sealed class DeletedProposalTests
     [Fact]
     public async Task Delete_TheProposalOfTheNewestVersion_LeavesThatVersionApproved()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.EndOfAsync(1);
         await service.ApproveAsync("max-questions=300");

@@ -16,10 +16,10 @@ public sealed class KeptColumnTests
     [Fact]
     public async Task KeptColumn_OfASubgroup_LinesUpWithItsRowsInAStudyThatCountsAsCode()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync([.. Keeping, "risk=medium"]);
         string schema = await service.KeepAsync(shift: 1000, "where=age >= 60");
-        int persons = service.Sites.SelectMany(ProjectService.AgesAt).Count(age => age >= 60);
+        int persons = service.Sites.SelectMany(TrialProject.AgesAt).Count(age => age >= 60);
 
         string table = await service.AskAsync("task=table-one", "columns=died", "where=later == age + 1000", schema);
 
@@ -32,7 +32,7 @@ public sealed class KeptColumnTests
     [Fact]
     public async Task KeptColumns_AsInputAndTarget_TrainAModelAndTrees()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync(Keeping);
         string schema = await service.KeepAsync(shift: 1);
         Edit(schema, "\"target\": \"died\"", "\"target\": \"old\"");
@@ -47,7 +47,7 @@ public sealed class KeptColumnTests
     [Fact]
     public async Task KeptColumn_TableIsReorderedOrAColumnWithdrawn_IsRefused()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync(Keeping);
         string schema = await service.KeepAsync(shift: 1);
         string[] lines = File.ReadAllLines(service.Folder["north.csv"]);
@@ -67,7 +67,7 @@ public sealed class KeptColumnTests
     [Fact]
     public async Task Keep_BeyondTheProjectsLimit_IsRefused()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=functions", "max-kept-columns=3");
         await service.KeepAsync(shift: 1);
 
@@ -83,7 +83,7 @@ public sealed class KeptColumnTests
     [InlineData("Age", "task=table-one|columns=Age", "named like a column of the table")]
     public async Task Submit_WithAKeptColumnWhereNoneMayBe_IsRefusedAtOnce(string name, string keys, string words)
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         await service.ProposeAsync([.. Keeping, "sites=east,north,south"]);
         const string Bounded = """ "type": "number", "constraints": {"minimum": 0, "maximum": 999} """;
         string kept = $$"""{"name": "{{name}}", "type": "boolean", "keptBy": "{{new string('0', 32)}}"}""";
@@ -101,7 +101,7 @@ public sealed class KeptColumnTests
     [InlineData(true)]
     public async Task Sweep_ThirtyDaysAfterTheEnd_RemovesTheWorkspace(bool isEndedByOwner)
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync(Keeping);
         await service.KeepAsync(shift: 1);
         var end = new DateTimeOffset(isEndedByOwner ? 2500 : 2999, 12, 31, 12, 0, 0, TimeSpan.Zero);
@@ -127,7 +127,7 @@ public sealed class KeptColumnTests
         Assert.Contains("cannot mount the project's workspace", refusal.Told, StringComparison.Ordinal);
     }
 
-    private static async Task<JsonNode> ProjectAtNorthAsync(ProjectService service) =>
+    private static async Task<JsonNode> ProjectAtNorthAsync(HostedFederation service) =>
         (await NodeProjectCommand.Create().FactsAsync("--state", service.Folder["north"]))["projects"]![0]!;
 
     private static void Edit(string key, string old, string replacement)

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting.Drivers;
 using DemoFl.Rounds.Functions;
 
@@ -26,7 +25,7 @@ public sealed class KeptCopyTests
     [InlineData("xwgb", "model.json", "task=trees|rounds=1|max-depth=2|max-bin=8|held-out=0.3|subsample=0.7|where=@_w > 0.8")]
     public async Task Copies_WithACohortAFilterAndMissingValues_GiveExactlyTheResultsOfTheColumns(string columns, string files, string keys)
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         string schema = await CopyAsync(service);
 
         string expected = await ResultAsync("file");
@@ -47,7 +46,7 @@ public sealed class KeptCopyTests
     public async Task Copies_InALinearModel_GiveTheWeightsOfTheColumns()
     {
         const string Keys = "model=linear|solver=sgd|rounds=2|evaluate=false|where=@_g != \"c\"";
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         string schema = await CopyAsync(service);
 
         float[] expected = await WeightsAsync("file");
@@ -65,7 +64,7 @@ public sealed class KeptCopyTests
     [Fact]
     public async Task Copy_OfZerosAndOnesThatASchemaCallsBooleans_IsRefusedLikeAnyNumbers()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var schema = JsonNode.Parse(await CopyAsync(service))!;
         schema["fields"]!.AsArray().Single(field => $"{field!["name"]}" == "kept_n")!["type"] = "boolean";
         string file = service.Folder.Write("job-schema.json", schema.ToJsonString());
@@ -76,7 +75,7 @@ public sealed class KeptCopyTests
     }
 
     /// <summary>Returns the schema with the copies. The rows outside the cohort lie between the others.</summary>
-    private static async Task<string> CopyAsync(ProjectService service)
+    private static async Task<string> CopyAsync(HostedFederation service)
     {
         var random = new Random(11);
         service.Folder.Write("schema.json", Schema);
@@ -109,7 +108,7 @@ public sealed class KeptCopyTests
     }
 
     /// <summary>Runs a job on the columns with this prefix, and returns its folder.</summary>
-    private static async Task<string> RunAsync(ProjectService service, string schema, string prefix, string columns, string keys)
+    private static async Task<string> RunAsync(HostedFederation service, string schema, string prefix, string columns, string keys)
     {
         var own = JsonNode.Parse(schema)!;
         string[] names = ["age", .. columns.Select(letter => $"{prefix}_{letter}")];
@@ -131,10 +130,10 @@ public sealed class KeptCopyTests
         return Path.GetExtension(path) == ".csv" ? text : $"{JsonNode.Parse(text)!["learner"]!["gradient_booster"]}";
     }
 
-    private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)
+    private static async Task ApproveUntilAnsweredAsync(HostedFederation service, uint job)
     {
         var result = service.ResultAsync(job);
-        await StandingFederation.PollAsync(() =>
+        await Polling.UntilAsync(() =>
         {
             Array.ForEach(service.Pending, request => request.Approve());
             return result.IsCompleted;

@@ -1,5 +1,4 @@
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 
 namespace DemoFl.Sites.Tests.Projects;
 
@@ -17,7 +16,7 @@ public sealed class ProjectMessageTests
     [InlineData("project propose {file}", "sites takes a value or a list, not a map.")]
     public async Task Analyst_WrongInput_GetsCauseAndFix(string line, string words)
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         await service.ProposeAsync("sites=east,north,south", "schema=none", "analysts=ada");
         string file = service.Folder.Write("project.yaml", "sites: {north: 1}\n");
 
@@ -27,7 +26,7 @@ public sealed class ProjectMessageTests
     [Fact]
     public async Task Propose_SchemaHasAKeptColumn_IsRefused()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         string schema = service.Folder.Write("kept.json", """{"fields": [{"name": "z", "type": "number", "keptBy": "0"}]}""");
         string[] keys = ["--set=ends=2999-12-31", $"--set=schema={schema}"];
 
@@ -41,7 +40,7 @@ public sealed class ProjectMessageTests
     [Fact]
     public async Task Steward_WrongInput_GetsCauseAndFix()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
 
         await AssertAsync("Name one of these: trial.", "trail");
@@ -49,7 +48,7 @@ public sealed class ProjectMessageTests
         await AssertAsync("Give the name of the project whose workspace is to be emptied.", "--empty-workspace");
         await AssertAsync("Of those values, you can set: columns: age.", "trial", "--set=columns=age,doze");
         await service.ProposeAsync("max-questions=300");
-        await StandingFederation.PollAsync(() => service.RequestsAt("north").Length == 2);
+        await Polling.UntilAsync(() => service.RequestsAt("north").Length == 2);
         await AssertAsync("Several projects have this name.", "trial", "--set=risk=low");
 
         Task AssertAsync(string words, params string[] line) =>

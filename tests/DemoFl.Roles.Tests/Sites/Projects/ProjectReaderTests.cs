@@ -1,5 +1,4 @@
 using System.Net;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Hosting;
 using DemoFl.Jobs;
 using DemoFl.Relay.Access;
@@ -15,7 +14,7 @@ public sealed class ProjectReaderTests
     [Fact]
     public async Task Job_InAProject_IsSeenOnlyByItsAnalystsAndAdministrators()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var analyst = await service.AddUserAsync("ada", "analyst");
         var administrator = await service.AddUserAsync("root", "administrator");
         JobClient[] others = [await service.AddUserAsync("bob", "analyst"), await service.AddUserAsync("carol", "viewer")];
@@ -45,7 +44,7 @@ public sealed class ProjectReaderTests
     [Fact]
     public async Task Readers_OfAProjectsJob_CanBeFewerThanItsAnalystsButNoOthers()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         var analyst = await service.AddUserAsync("ada", "analyst");
         await service.AddUserAsync("bob", "analyst");
         await service.ProposeAsync("sites=east,north,south", "analysts=admin,ada");
@@ -63,12 +62,12 @@ public sealed class ProjectReaderTests
     [Fact]
     public async Task Analyst_WhomAnOwnerHasRemoved_ReadsNoFurtherAnswer()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var removed = await service.AddUserAsync("ada", "analyst");
         var administrator = await service.AddUserAsync("root", "administrator");
         await service.ProposeAsync("analysts=admin,ada");
         uint number = await service.SubmitAsync(Question);
-        await StandingFederation.PollAsync(() => service.Pending.Length == service.Sites.Length);
+        await Polling.UntilAsync(() => service.Pending.Length == service.Sites.Length);
         await service.StewardAsync("north", "--set", "analysts=admin");
         Array.ForEach(service.Pending, request => request.Approve());
 
@@ -84,7 +83,7 @@ public sealed class ProjectReaderTests
     [Fact]
     public async Task StoredJob_WithoutItsReaders_IsItsAuthorsUntilItGetsTheAnalysts()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         await service.ProposeAsync("sites=east,north,south", "analysts=admin,ada");
         uint number = await service.SubmitAsync(Question);
         var store = JobStore.Open(service.Folder["server"]);
@@ -102,7 +101,7 @@ public sealed class ProjectReaderTests
         Assert.Contains("There is no job", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<HttpStatusCode> StatusOfPageAsync(ProjectService service, uint number, string? user)
+    private static async Task<HttpStatusCode> StatusOfPageAsync(HostedFederation service, uint number, string? user)
     {
         using var client = new HttpClient();
         if (user is not null)
@@ -110,7 +109,7 @@ public sealed class ProjectReaderTests
             client.DefaultRequestHeaders.Authorization = new("Bearer", (await File.ReadAllTextAsync(service.Folder[user])).Trim());
         }
 
-        using var answer = await client.GetAsync(new Uri(service.Pages, $"jobs/{number}"));
+        using var answer = await client.GetAsync(new Uri(service.Service.Pages!, $"jobs/{number}"));
         return answer.StatusCode;
     }
 }

@@ -1,5 +1,4 @@
 using DemoFl.Cli.OwnerPage;
-using DemoFl.Cli.Tests.Nodes;
 
 namespace DemoFl.Sites.Tests.Projects;
 
@@ -11,12 +10,12 @@ public sealed class ProjectRequestTests
     [Fact]
     public async Task Question_ThatWaitsInARound_IsCalledAQuestionAndLeavesNoWarning()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         uint job = await WaitInARoundAsync(service);
         string[] kinds = [.. service.Pending.Select(request => RequestView.Of(request, withDetails: false).Kind)];
 
         var result = service.ResultAsync(job);
-        await StandingFederation.PollAsync(() =>
+        await Polling.UntilAsync(() =>
         {
             Array.ForEach(service.Pending, request => request.Approve());
             return result.IsCompleted;
@@ -35,7 +34,7 @@ public sealed class ProjectRequestTests
     [Fact]
     public async Task ChangedTable_InAProject_NamesTheProjectsReaders()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync(Doses);
         service.CorrectOnePatient();
@@ -51,7 +50,7 @@ public sealed class ProjectRequestTests
     }
 
     /// <summary>Each site lacks the outcome of three persons. The sites learn in a round that those are few in total too.</summary>
-    private static async Task<uint> WaitInARoundAsync(ProjectService service)
+    private static async Task<uint> WaitInARoundAsync(HostedFederation service)
     {
         foreach (string site in service.Sites)
         {

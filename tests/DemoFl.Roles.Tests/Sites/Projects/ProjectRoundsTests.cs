@@ -13,7 +13,7 @@ public sealed class ProjectRoundsTests
     [Fact]
     public async Task Job_NeedsMoreRoundsThanAreLeft_IsRefusedAndASmallerOneRuns()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=training", "max-rounds=30");
         await RefusesAsync("needs 107 rounds, and the project trial has 30 left", [.. Trees, "rounds=50"]);
         await RefusesAsync("the project trial has 30 left", "model=linear", "solver=sgd", "rounds=30");
@@ -33,7 +33,7 @@ public sealed class ProjectRoundsTests
     [Fact]
     public async Task Job_ThatStopsFittingWhileItIsQueued_FailsBeforeItsFirst()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=training", "max-rounds=100000");
         uint first = await service.SubmitAsync("model=linear", "solver=sgd", "evaluate=false", "rounds=40000");
         uint second = await service.SubmitAsync([.. Trees, "rounds=30000"]);
@@ -48,7 +48,7 @@ public sealed class ProjectRoundsTests
     [Fact]
     public async Task Job_ThatCanEndEarly_IsNotHeldToItsLongestRun()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=training", "max-rounds=100");
         await service.AskAsync("model=linear", "solver=lbfgs", "rounds=200");
     }

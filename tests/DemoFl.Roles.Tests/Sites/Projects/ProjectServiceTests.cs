@@ -2,7 +2,6 @@ using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Hosting;
 using DemoFl.Privacy;
@@ -19,9 +18,9 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Project_ApprovedOnce_RunsStudiesTrainingAndFunctionsOnItsCohort()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=studies,training,functions", "where=age >= 40", "risk=medium");
-        int[] ages = [.. service.Sites.SelectMany(ProjectService.AgesAt).Where(age => age >= 40)];
+        int[] ages = [.. service.Sites.SelectMany(TrialProject.AgesAt).Where(age => age >= 40)];
 
         Assert.Contains($"{ages.Length}", await service.AskAsync(Doses), StringComparison.Ordinal);
         string ofSubgroup = await service.AskAsync("task=regression", "formula=died ~ log(dose)", "where=age < 70 | dose < 0");
@@ -46,7 +45,7 @@ public sealed class ProjectServiceTests
     [InlineData(false)]
     public async Task Question_IsolatesAPerson_WaitsForThatOwnerWhileOthersRun(bool approves)
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync(Doses);
         await service.AskAsync([.. Doses, "where=age < 55"]);
@@ -67,7 +66,7 @@ public sealed class ProjectServiceTests
     [InlineData(3)]
     public async Task Question_LeavesOutAFewAtEachSite_WaitsOnlyIfTheyAreFewTogether(int lacking)
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         foreach (string path in service.Sites.Select(site => service.Folder[$"{site}.csv"]))
         {
             File.AppendAllLines(path, Enumerable.Range(1, lacking).Select(dose => $"40,{dose},"));
@@ -90,8 +89,8 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Question_SiteAsksItsOwnerAfterAnotherHasLeftTheRound_FailsAtHerDenial()
     {
-        await using var service = await ProjectService.StartAsync();
-        var young = ProjectService.AgesAt("south").Select((age, row) => $"{Math.Min(age, 68)},{row},no");
+        await using var service = await TrialProject.StartAsync();
+        var young = TrialProject.AgesAt("south").Select((age, row) => $"{Math.Min(age, 68)},{row},no");
         File.WriteAllLines(service.Folder["south.csv"], ["age,dose,died", .. young]);
         await service.ApproveAsync();
         await service.EndOfAsync(job: 1);
@@ -121,7 +120,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Question_AsksForFiguresBySite_WaitsForEveryOwnersConsent()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
 
         uint job = await service.SubmitAsync([.. Doses, "by-site=true"]);
@@ -135,7 +134,7 @@ public sealed class ProjectServiceTests
     [InlineData(true)]
     public async Task Table_OnePatientCorrected_TheNextQuestionWaitsEvenOnOtherColumns(bool keepsDate)
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync("task=table-one", "columns=age");
         var written = File.GetLastWriteTimeUtc(service.Folder["north.csv"]);
@@ -157,7 +156,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Table_OnePatientCorrectedAmongNewRowsOutsideTheCohort_TheNextQuestionWaits()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("where=age >= 40");
         await service.AskAsync("task=table-one", "columns=age");
         File.AppendAllLines(service.Folder["north.csv"], Enumerable.Range(1, 50).Select(dose => $"20,{dose},no"));
@@ -172,7 +171,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Table_OnePatientCorrectedBeforeTheProjectsNextVersion_ItsFirstQuestionWaits()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync("task=table-one", "columns=age");
         service.CorrectOnePatient();
@@ -188,7 +187,7 @@ public sealed class ProjectServiceTests
     public async Task Sites_OneFewerAtLevelAudited_TrainingStillWaits()
     {
         var policy = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Audited } };
-        await using var service = await ProjectService.StartAsync(sites: 4, policy);
+        await using var service = await TrialProject.StartAsync(sites: 4, policy);
         await service.ApproveAsync("min-sites=3", "work=training");
         await service.AskAsync([.. Training, "rounds=1"]);
 
@@ -201,7 +200,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Propose_ANewVersionIsWithdrawn_TheNameMeansTheEarlierOne()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         await service.ProposeAsync("sites=east,north,south");
         await service.ProposeAsync("sites=east,north,south", "where=age > 40");
 
@@ -215,7 +214,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Reading_AcceptedWithAProject_NeedsItsOwnApprovalOutside()
     {
-        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics", "study"] });
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics", "study"] });
         string plain = service.Folder["schema.json"];
         string other = service.Folder["other.json"];
         const string Dose = "\"name\": \"dose\",";
@@ -232,7 +231,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Trees_InAProjectWithoutACohort_RunUnasked()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=training");
 
         await service.AskAsync("task=trees", "rounds=1", "max-depth=1", "evaluate=false");
@@ -243,11 +242,11 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Functions_TheirFilterKeepsTooFewPersons_TheOwnersSeeTheJob()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=functions");
         await using var session = await service.OpenAsync("where=age == 55");
 
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
 
         Assert.All(service.Pending, request => Assert.Equal(AskKind.Job, request.Ask.Kind));
     }
@@ -255,7 +254,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Sites_OneFewerThanBefore_ASummaryWaitsInItsRoundAndGoesOn()
     {
-        await using var service = await ProjectService.StartAsync(sites: 4);
+        await using var service = await TrialProject.StartAsync(sites: 4);
         await service.ApproveAsync("min-sites=3");
         await service.AskAsync("task=statistics");
         await service.UntilStandingAsync("north", standing => (int?)standing["remaining"]?["questions"] == 199);
@@ -269,7 +268,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Sites_OneIsAway_JobsThatMaySettleGoOnWithoutAFurtherRequest()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("sites=east,north,south,west", "min-sites=3");
 
         Assert.Contains("settled without west", await service.AskAsync([.. Doses, "settle-after=1s"]), StringComparison.Ordinal);
@@ -280,19 +279,19 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Sites_OneIsAway_FunctionsThatMaySettleGoOnWithoutAFurtherRequest()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("sites=east,north,south,west", "min-sites=3", "work=functions");
 
         await using var session = await service.OpenAsync("settle-after=1s");
 
-        Assert.Equal(service.Sites.SelectMany(ProjectService.AgesAt).Sum(), await service.CallAsync(session, shift: 0));
+        Assert.Equal(service.Sites.SelectMany(TrialProject.AgesAt).Sum(), await service.CallAsync(session, shift: 0));
         Assert.All(service.Sites, site => Assert.Single(service.RequestsAt(site)));
     }
 
     [Fact]
     public async Task Sites_SettleWithoutOneOfAnEarlierAnswer_TheOwnersAreAskedFirst()
     {
-        await using var service = await ProjectService.StartAsync(sites: 4);
+        await using var service = await TrialProject.StartAsync(sites: 4);
         await service.ApproveAsync("min-sites=3");
         await service.AskAsync([.. Doses, "settle-after=1s"]);
         File.WriteAllLines(service.Folder["west.csv"], File.ReadAllLines(service.Folder["west.csv"])[..6]);
@@ -309,7 +308,7 @@ public sealed class ProjectServiceTests
     [InlineData(true)]
     public async Task Summary_OutsideAProjectNeedsAnOwner_WaitsOnlyIfItAsksTo(bool waits)
     {
-        await using var service = await ProjectService.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["statistics"] });
         string schema = service.Folder["schema.json"];
         string[] keys = ["project=none", "task=statistics", "sites=any", $"schema={schema}", $"wait-for-owners={waits}"];
         await service.AskAsync(keys);
@@ -330,7 +329,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Steward_NarrowsAndWidensAgain_JobsAndTheAnalystsViewFollow()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.StewardAsync("north", "--set", "columns=age,died", "--set", "max-questions=1");
         await service.UntilStandingAsync("north", standing =>
@@ -349,7 +348,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Steward_RemovesAColumnThatHasAnswered_QuestionsOnOthersStillPass()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.AskAsync(Doses);
         await service.StewardAsync("north", "--set", "columns=age,died");
@@ -362,7 +361,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Steward_EndsTheProject_EndsItsRunningJobs()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=training,functions", "max-rounds=100000");
         await using var session = await service.OpenAsync();
         await service.CallAsync(session, shift: 0);
@@ -378,7 +377,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Functions_OwnerAcceptsNoFreeNumbers_TheJobAsksThatOwnerAlone()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync("work=functions", "max-calls=1");
         await service.StewardAsync("north", "--set", "free-arguments=false");
         await using var session = await service.OpenAsync();
@@ -402,7 +401,7 @@ public sealed class ProjectServiceTests
     [InlineData("task=functions|released=rows", "allows no released rows")]
     public async Task Submit_OutsideTheTerms_IsRefusedAtOnce(string keys, string words)
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         await service.ProposeAsync("sites=east,north,south", "where=age > 40", "work=studies,functions");
 
         var refusal = await Assert.ThrowsAsync<CliException>(() => service.SubmitAsync(keys.Split('|')));
@@ -414,7 +413,7 @@ public sealed class ProjectServiceTests
     [InlineData(true, "max-project-days")]
     public async Task Policy_RulesTheProjectOut_NoOwnerIsAsked(bool acceptsShortOnes, string words)
     {
-        await using var service = await ProjectService.StartAsync(policy: new() { Projects = acceptsShortOnes, MaxProjectDays = 400 });
+        await using var service = await TrialProject.StartAsync(policy: new() { Projects = acceptsShortOnes, MaxProjectDays = 400 });
         await service.ProposeAsync();
 
         await service.UntilStandingAsync("north", standing => $"{standing["reason"]}".Contains(words, StringComparison.Ordinal));
@@ -425,7 +424,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Question_RefusedForGood_FailsWithoutAnnouncingAWait()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await Task.WhenAll(service.Sites.Select(site => service.StewardAsync(site, "--set", "columns=age")));
         var lines = new List<string>();
@@ -440,9 +439,9 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Proposal_OneOwnerDenies_EndsOnceTheOthersHaveDecided()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ProposeAsync();
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
 
         service.Pending[0].Deny("Ask our board first.");
         await service.UntilWaitingAsync(1, "Ask our board first");
@@ -454,7 +453,7 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Propose_TheSameAgainAndThenWider_KeepsOneAndThenAddsAVersion()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
         const string Sites = "sites=east,north,south";
         int[] numbers =
         [
@@ -473,17 +472,17 @@ public sealed class ProjectServiceTests
     [Fact]
     public async Task Propose_ASiteIsMisspelt_ShowsThatTheRosterLacksIt()
     {
-        await using var service = await ProjectService.StartAsync(sites: 0);
+        await using var service = await TrialProject.StartAsync(sites: 0);
 
         var project = await service.ProposeAsync("sites=east,north,wset");
 
         Assert.Contains("not in the roster", $"{project["standing"]![2]!["reason"]}", StringComparison.Ordinal);
     }
 
-    private static async Task ApproveUntilAnsweredAsync(ProjectService service, uint job)
+    private static async Task ApproveUntilAnsweredAsync(HostedFederation service, uint job)
     {
         var result = service.ResultAsync(job);
-        await StandingFederation.PollAsync(() =>
+        await Polling.UntilAsync(() =>
         {
             Array.ForEach(service.Pending, request => request.Approve());
             return result.IsCompleted;

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Node.Standby;
 using Microsoft.Extensions.Time.Testing;
 
@@ -16,12 +15,12 @@ public sealed class ProjectStandingTests
     [Fact]
     public async Task Proposal_StoppedByItsAnalyst_IsWithdrawnForTheOwner()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ProposeAsync();
-        await StandingFederation.PollAsync(() => service.Pending.Length == 3);
+        await Polling.UntilAsync(() => service.Pending.Length == 3);
 
         await JobCommand.Create().RunAsync(["stop", "1", .. service.Connection]);
-        await StandingFederation.PollAsync(() => service.Pending is []);
+        await Polling.UntilAsync(() => service.Pending is []);
 
         var listed = await NodeProjectCommand.Create().FactsAsync("--state", service.Folder["north"]);
         Assert.Equal("withdrawn", (string?)listed["projects"]![0]!["state"]);
@@ -31,7 +30,7 @@ public sealed class ProjectStandingTests
     public async Task Site_PausedAndResumed_ShowsThatToTheAnalyst()
     {
         const string Paused = "unavailable: its owner has paused the node";
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
         await service.EndOfAsync(1);
         var controls = new NodeControls(service.Folder["north"], "north");
@@ -45,7 +44,7 @@ public sealed class ProjectStandingTests
     [Fact]
     public async Task Report_ADecisionWithinOneTickOfTheFileSystem_ShowsIt()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ProposeAsync();
         await service.UntilWaitingAsync(1, "east, north, south (it waits");
         var request = Assert.Single(service.RequestsAt("north"));
@@ -63,7 +62,7 @@ public sealed class ProjectStandingTests
     [Fact]
     public async Task Report_ARequestThatCouldNotBeReadOnce_IsReadAgain()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ProposeAsync();
         await service.UntilWaitingAsync(1, "east, north, south (it waits");
         var request = Assert.Single(service.RequestsAt("north"));
@@ -82,7 +81,7 @@ public sealed class ProjectStandingTests
     public async Task Narrow_ToALastDayInThePast_SaysThatThisEndsTheProject()
     {
         const string Words = "has passed, so your node ends the project's running jobs";
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         await service.ApproveAsync();
 
         Assert.Contains(Words, await NarrowAsync("2020-01-01"), StringComparison.Ordinal);
@@ -99,7 +98,7 @@ public sealed class ProjectStandingTests
     [Fact]
     public async Task Request_TheTablesPathIsRelative_HasTheNumberThatTheNodeAnnounces()
     {
-        await using var service = await ProjectService.StartAsync(hasRelativePaths: true);
+        await using var service = await TrialProject.StartAsync(hasRelativePaths: true);
         await service.ProposeAsync();
         await service.UntilWaitingAsync(1, "east, north, south (it waits");
 
@@ -112,7 +111,7 @@ public sealed class ProjectStandingTests
     public async Task Question_ItsSitesSettleWithoutOne_NoMessageSpeaksOfAPlanOrOfAllSites()
     {
         string[] keys = ["task=table-one", "columns=dose", "settle-after=1s"];
-        await using var service = await ProjectService.StartAsync(sites: 4);
+        await using var service = await TrialProject.StartAsync(sites: 4);
         await service.ApproveAsync("min-sites=3");
         await service.AskAsync(keys);
         File.WriteAllLines(service.Folder["west.csv"], File.ReadAllLines(service.Folder["west.csv"])[..6]);

@@ -90,7 +90,7 @@ public sealed class WorkspaceTests
     [Fact]
     public async Task OpenFiles_TableWasReadBeforeAChange_IsRefused()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var workspace = new CodeWorkspace(await WorkspaceAtNorthAsync(service), new WorkspaceWriter("code", "table.csv"));
 
         var refusal = Assert.Throws<CodeException>(() => workspace.OpenFiles(dataOfTable: "earlier"));
@@ -101,7 +101,7 @@ public sealed class WorkspaceTests
     [Fact]
     public async Task Block_CodeThatWroteIsRevoked_AsksAboutTheWorkspaceUntilThatIsApproved()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var workspace = await WorkspaceAtNorthAsync(service, work: "studies,functions");
         workspace.Enter(new WorkspaceWriter(new string('a', 64), service.Folder["north.csv"]));
 
@@ -118,7 +118,7 @@ public sealed class WorkspaceTests
     [Fact]
     public async Task Current_RecordHasAnEarlierLogAndEnd_RefreshesThem()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var workspace = await WorkspaceAtNorthAsync(service);
         var record = workspace.Folder.Read()!;
         workspace.Folder.Write(record with { Book = service.Folder["renamed.csv.book"], Ends = new DateOnly(2000, 1, 1) });
@@ -132,7 +132,7 @@ public sealed class WorkspaceTests
     [Fact]
     public async Task Keep_CallIsRepeatedAfterEmptying_StoresOnlyTheSameValues()
     {
-        await using var service = await ProjectService.StartAsync();
+        await using var service = await TrialProject.StartAsync();
         var workspace = await WorkspaceAtNorthAsync(service);
         var data = new SiteData
         {
@@ -176,7 +176,7 @@ public sealed class WorkspaceTests
         new([], "north", owner, new DataSettings(new Dictionary<string, string> { [""] = table }, new(), 1), null!, null!);
 
     /// <summary>The workspace of an approved project that has kept columns.</summary>
-    private static async Task<Workspace> WorkspaceAtNorthAsync(ProjectService service, string work = "functions")
+    private static async Task<Workspace> WorkspaceAtNorthAsync(HostedFederation service, string work = "functions")
     {
         await service.ApproveAsync($"work={work}", "max-kept-columns=4", "max-workspace=1M");
         await service.KeepAsync(shift: 1);

@@ -17,7 +17,7 @@ public sealed class TrainingAuditTests(ITestOutputHelper output)
         int approved = 0;
         foreach (int seed in Enumerable.Range(TestSeeds.First, patients))
         {
-            await using var sites = await TrainingConsortium.StartAsync(seed, deaths: attack == "a rare class" ? 0 : 100);
+            await using var sites = await DiagnosisOwners.StartAsync(seed, deaths: attack == "a rare class" ? 0 : 100);
             bool[] planted = sites.DrawDiagnoses();
             var guess = await PlantAsync(attack, sites, planted);
 
@@ -32,7 +32,7 @@ public sealed class TrainingAuditTests(ITestOutputHelper output)
     }
 
     /// <summary>Puts the patient into north's table, and returns the analyst's attempt, which gives nothing if the job waits.</summary>
-    private static async Task<Func<Task<bool[]>>> PlantAsync(string attack, TrainingConsortium sites, bool[] planted)
+    private static async Task<Func<Task<bool[]>>> PlantAsync(string attack, DiagnosisOwners sites, bool[] planted)
     {
         string[] north = sites.RowsAt("north");
         if (attack == "a pair of models")
@@ -46,7 +46,7 @@ public sealed class TrainingAuditTests(ITestOutputHelper output)
 
         bool isClass = attack == "a rare class";
         sites.Write("north", [.. north, sites.Row(died: isClass, planted, stay: isClass ? null : 100_000, lab: 10)]);
-        return () => SignsAsync(isClass ? "died" : "stay", new double[1 + TrainingConsortium.Diagnoses]);
+        return () => SignsAsync(isClass ? "died" : "stay", new double[1 + DiagnosisOwners.Diagnoses]);
 
         // The patient's residual is positive, so she raises the weight of each diagnosis that she has, and lowers the others.
         async Task<bool[]> SignsAsync(string target, double[] baseline)

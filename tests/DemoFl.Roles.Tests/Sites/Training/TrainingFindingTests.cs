@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
-using DemoFl.Sites.Tests.Projects;
 
 namespace DemoFl.Sites.Tests.Training;
 
@@ -18,7 +16,7 @@ public sealed class TrainingFindingTests
     [InlineData("task=trees")]
     public async Task Rows_OnePatientFewer_WaitForThatOwnerOnce(string work)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, allowsTrees: work == "task=trees");
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, allowsTrees: work == "task=trees");
         await sites.TrainAsync("stay", work);
         sites.Write("north", sites.RowsAt("north")[1..]);
         sites.AcceptsFindings = true;
@@ -36,7 +34,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Rows_ReorderedOrManyMoreOrForAnotherTarget_AskNothing()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
         await sites.TrainAsync("stay");
         sites.Write("east", [.. sites.RowsAt("east").Reverse()]);
         sites.Write("north", [.. sites.RowsAt("north"), .. Enumerable.Range(0, 12).Select(_ => sites.Row(died: false))]);
@@ -49,7 +47,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Rows_AFilterKeepsOnePatientMore_Wait()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
         sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false, lab: 20.01)]);
         await sites.TrainAsync("stay", "where=lab <= 20");
 
@@ -62,7 +60,7 @@ public sealed class TrainingFindingTests
     [InlineData("task=trees")]
     public async Task RareClass_IsJudgedByItsTotal(string work)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 30, allowsTrees: work == "task=trees");
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, deaths: 30, allowsTrees: work == "task=trees");
         sites.Write("north", sites.RowsAt("north")[28..]);
         Assert.NotNull(await sites.TrainAsync("died", work));
 
@@ -76,7 +74,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task RareClass_ItsOtherPersonsCanBeLostWithTheirGroup_WaitsBeforeAnyIsLost()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, deaths: 0, sites: 6);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, deaths: 0, sites: 6);
         sites.Write("east", [.. Enumerable.Range(0, 200).Select(row => sites.Row(died: row % 2 == 0))]);
         sites.Write("north", [.. Enumerable.Range(0, 200).Select(row => sites.Row(died: row < 7))]);
 
@@ -89,11 +87,11 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Request_AtLevelStrict_DescribesThePreparationOfThatLevel()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
 
         await sites.SubmitAsync("died");
 
-        await StandingFederation.PollAsync(() => sites.Service.Pending is not []);
+        await Polling.UntilAsync(() => sites.Service.Pending is not []);
         string reveals = string.Join('\n', sites.Service.Pending[0].Ask.Job!.Reveals);
         Assert.Contains("the number of persons in each class", reveals, StringComparison.Ordinal);
         Assert.DoesNotContain("but allows them", reveals, StringComparison.Ordinal);
@@ -102,7 +100,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Continue_OneOwnerDecidesLast_NoRoundIsSummedWithoutHerSite()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
         var service = sites.Service;
         uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=3", "on-party-lost=continue");
         await ApproveJobAsync(service, owners: 4);
@@ -121,7 +119,7 @@ public sealed class TrainingFindingTests
     [InlineData(6)]
     public async Task Sites_OneOwnerDeniesFirst_TheJobFailsAndTheOthersNeedNotDecide(int before)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: before);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: before);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1");
         string[] rest = service.Sites[1..];
@@ -131,13 +129,13 @@ public sealed class TrainingFindingTests
         service.Pending[0].Deny("Not with these sites.");
 
         await service.FailureAsync(job, "its owner has denied the job, with the note \"Not with these sites.\"");
-        await StandingFederation.PollAsync(() => service.Pending is []);
+        await Polling.UntilAsync(() => service.Pending is []);
     }
 
     [Fact]
     public async Task Sites_DeniedAfterTrainingWithAnySitesHasBegun_TheJobWaitsForTheOtherGroup()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 6);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 6);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=5", $"sites={string.Join(',', service.Sites[..5])}");
         sites.AcceptsFindings = true;
@@ -158,7 +156,7 @@ public sealed class TrainingFindingTests
     [InlineData("rows", 1)]
     public async Task Change_ItsApprovalIsRevokedInTraining_StopsThatJobAndLaterOnes(string changed, int earlierJobs)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: changed == "sites" ? 4 : 3);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: changed == "sites" ? 4 : 3);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=3", "sites=north,east,south");
         sites.Write("north", sites.RowsAt("north")[(changed == "rows" ? 1 : 0)..]);
@@ -174,7 +172,7 @@ public sealed class TrainingFindingTests
 
         await service.FailureAsync(job, Revoked);
         uint later = await sites.SubmitAsync("died", "solver=sgd", "rounds=1");
-        await StandingFederation.PollAsync(() => JobRequestsOf(service).Length == service.Sites.Length);
+        await Polling.UntilAsync(() => JobRequestsOf(service).Length == service.Sites.Length);
         if (changed == "rows")
         {
             var request = service.RequestsAt("north").Single(shown => shown is { IsPending: true, Ask.Kind: AskKind.Job }).Request;
@@ -190,7 +188,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Continue_AnEarlierJobsApprovalIsRevoked_NoRoundIsSummedWithoutHerSite()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
         sites.AcceptsFindings = true;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "on-party-lost=continue");
         sites.AcceptsFindings = false;
@@ -209,7 +207,7 @@ public sealed class TrainingFindingTests
     [InlineData(AskKind.Reading)]
     public async Task FilterOrReading_AnEarlierJobsApprovalIsRevoked_StopsTheAnswers(string kind)
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1");
         string schema = await File.ReadAllTextAsync(service.Folder["died.json"]);
@@ -217,7 +215,7 @@ public sealed class TrainingFindingTests
         string key = kind == AskKind.Filter ? "where=lab <= 20" : $"schema={service.Folder.Write("changed.json", changed)}";
         uint earlier = await sites.SubmitAsync("died", "solver=sgd", "rounds=1", key);
         var end = service.EndOfAsync(earlier);
-        await StandingFederation.PollAsync(() => sites.Decide() && end.IsCompleted);
+        await Polling.UntilAsync(() => sites.Decide() && end.IsCompleted);
         uint job = await StartEndlessAsync(sites, key);
 
         Assert.True(FindingAt(service, "north", kind).Decide(RequestState.Pending));
@@ -228,7 +226,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Sites_TheirApprovalIsRevokedWhileTheNodeIsDown_AnswersOnlyAfterAnotherApproval()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
         var service = sites.Service;
         await sites.TrainAsync("died", "solver=sgd", "rounds=1", "parties=3", "sites=north,east,south");
         sites.AcceptsFindings = true;
@@ -245,7 +243,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Continue_OneOwnerDenies_TheJobDoesNotGoOnWithoutHerSite()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1, sites: 4);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
         var service = sites.Service;
         uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=3", "on-party-lost=continue");
         await ApproveJobAsync(service, owners: 4);
@@ -259,7 +257,7 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task Outlier_InAnInput_WaitsForThatOwner()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
         sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false, lab: 5000)]);
 
         Assert.Null(await sites.TrainAsync("died"));
@@ -269,22 +267,22 @@ public sealed class TrainingFindingTests
     [Fact]
     public async Task RunningJob_GoesOnAfterAnAddition_AndStopsAfterAWithdrawal()
     {
-        await using var sites = await TrainingConsortium.StartAsync(seed: 1);
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
         uint job = await sites.SubmitAsync("died", "solver=sgd", "rounds=100000", "evaluate=false", "on-party-lost=wait");
         string book = sites.Service.Folder["north.csv.book"];
         int lines = 0;
         var end = sites.Service.EndOfAsync(job, _ => Interlocked.Increment(ref lines));
-        await StandingFederation.PollAsync(() => sites.Decide() && File.Exists(TrainedRows.PathOf(book)));
+        await Polling.UntilAsync(() => sites.Decide() && File.Exists(TrainedRows.PathOf(book)));
 
         sites.Write("north", [.. sites.RowsAt("north"), sites.Row(died: false)]);
         int before = lines;
-        await StandingFederation.PollAsync(() => end.IsCompleted || lines > before + 40);
+        await Polling.UntilAsync(() => end.IsCompleted || lines > before + 40);
         Assert.False(end.IsCompleted);
         sites.Write("north", sites.RowsAt("north")[1..]);
 
         await sites.Service.FailureAsync(job, "its dataset no longer has all rows that the job has read");
         await sites.JobCommandAsync("resume", $"{job}");
-        await StandingFederation.PollAsync(() => !sites.Decide());
+        await Polling.UntilAsync(() => !sites.Decide());
         Assert.Contains("from those of job 1", Assert.Single(sites.Findings).Text, StringComparison.Ordinal);
         Assert.Single(TrainedRows.Read(book));
     }
@@ -296,17 +294,17 @@ public sealed class TrainingFindingTests
         return (string?)entry["event"] == "round" ? (int)entry["intersection"]! : null;
     }
 
-    private static ShownRequest[] JobRequestsOf(ProjectService service) =>
+    private static ShownRequest[] JobRequestsOf(HostedFederation service) =>
         Array.FindAll(service.Pending, request => request.Ask.Kind == AskKind.Job);
 
-    private static FiledSection FindingAt(ProjectService service, string site, string kind = AskKind.Question)
+    private static FiledSection FindingAt(HostedFederation service, string site, string kind = AskKind.Question)
     {
         var sections = service.RequestsAt(site).SelectMany(request => request.Request.Sections);
         return sections.Single(section => section.Ask.Kind == kind);
     }
 
     /// <summary>Submits training that does not end, and lets the owners decide until it is well past its preparation.</summary>
-    private static async Task<uint> StartEndlessAsync(TrainingConsortium sites, params string[] keys)
+    private static async Task<uint> StartEndlessAsync(DiagnosisOwners sites, params string[] keys)
     {
         uint job = await sites.SubmitAsync("died", ["solver=sgd", "rounds=100000", "evaluate=false", .. keys]);
         await UntilSumsAsync(sites, job, sums: 10);
@@ -314,18 +312,18 @@ public sealed class TrainingFindingTests
     }
 
     /// <summary>Lets the owners decide until a job has more than so many sums.</summary>
-    private static async Task UntilSumsAsync(TrainingConsortium sites, uint job, int sums)
+    private static async Task UntilSumsAsync(DiagnosisOwners sites, uint job, int sums)
     {
         int seen = 0;
         _ = sites.Service.EndOfAsync(job, line => Interlocked.Add(ref seen, PartiesSummedIn(line) is null ? 0 : 1));
-        await StandingFederation.PollAsync(() => sites.Decide() && seen > sums);
+        await Polling.UntilAsync(() => sites.Decide() && seen > sums);
     }
 
     /// <summary>Approves each owner's request for the job, and waits until each is asked about a finding of its first round.</summary>
-    private static async Task ApproveJobAsync(ProjectService service, int owners)
+    private static async Task ApproveJobAsync(HostedFederation service, int owners)
     {
-        await StandingFederation.PollAsync(() => service.Pending.Length == owners);
+        await Polling.UntilAsync(() => service.Pending.Length == owners);
         Array.ForEach(service.Pending, request => request.Approve());
-        await StandingFederation.PollAsync(() => service.Pending.Length == owners);
+        await Polling.UntilAsync(() => service.Pending.Length == owners);
     }
 }

@@ -1,6 +1,6 @@
 using DemoFl.Hosting;
 using DemoFl.Rounds.Functions;
-using static DemoFl.JobCode.Tests.FunctionsFederation;
+using static DemoFl.JobCode.Tests.FunctionSites;
 
 namespace DemoFl.JobCode.Tests;
 
@@ -24,7 +24,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
     public async Task Call_ThatBreaksADeclaration_IsRefusedByEachNodeWithoutACharge()
     {
         await using var federation = await StartWithCodeAsync();
-        var job = await federation.OpenAsync($"code={Folder["code"]}", Rules, "max-calls=1", "heartbeat=9s");
+        var job = await federation.OpenFunctionsAsync($"code={Folder["code"]}", Rules, "max-calls=1", "heartbeat=9s");
         var refused = job.CallAsync(Length("~ I(age[1])"), default);
         string request = await RequestAsync(federation);
         Assert.Contains("length(model: a formula of DemoFl's grammar; beta: numbers)", request, StringComparison.Ordinal);
@@ -32,7 +32,7 @@ public sealed class DeclaredJobTests : CodeFolderTests
         Assert.StartsWith("MEDIUM", request, StringComparison.Ordinal);
         Assert.DoesNotMatch("could be code|heartbeat|k-min|argument-rules", request);
 
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         var faults = (await Assert.ThrowsAsync<CallFailedException>(() => refused)).Faults;
         Assert.Equal([CallFault.BadArguments], faults.Values.Distinct());
         Assert.Equal(3, InterpreterStarts);
@@ -43,18 +43,18 @@ public sealed class DeclaredJobTests : CodeFolderTests
     public async Task Job_WithoutTheDeclarationsOfItsCode_SaysSoAndRunsNoFunction()
     {
         await using var federation = await StartWithCodeAsync();
-        var job = await federation.OpenAsync($"code={Folder["code"]}");
+        var job = await federation.OpenFunctionsAsync($"code={Folder["code"]}");
         var call = job.CallAsync(Length("~ I(age[1])"), default);
         Assert.Matches(@"(?s)^HIGH.*length\(model, beta\).*checks none. A text among them could be code", await RequestAsync(federation));
 
-        await federation.ApproveAsync();
+        await federation.ApproveAllAsync();
         var ended = await Assert.ThrowsAsync<CliException>(() => call);
         Assert.Contains("declare other arguments", ended.Message, StringComparison.Ordinal);
     }
 
     private static CallRequest Length(string model) => Summed("length") with { Arguments = new() { ["model"] = new TextValue(model) } };
 
-    private static async Task<string> RequestAsync(FunctionsFederation federation)
+    private static async Task<string> RequestAsync(HostedFederation federation)
     {
         // The job's section alone, because new code makes the whole request high risk whatever the declarations.
         var whole = (await federation.PendingAsync(3))[0];
@@ -63,12 +63,11 @@ public sealed class DeclaredJobTests : CodeFolderTests
         return string.Join('\n', text.Summary.Select(line => line.Text).Concat(text.Details.SelectMany(section => section.Lines)));
     }
 
-    private async Task<FunctionsFederation> StartWithCodeAsync()
+    private async Task<HostedFederation> StartWithCodeAsync()
     {
         Write("code/sites.py", Sites);
         var federation = await StartAsync(Folder);
-        federation.Code = Settings;
-        federation.StartAll();
+        federation.StartAll(WithCode(Settings));
         return federation;
     }
 }

@@ -1,6 +1,5 @@
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Tests;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Hosting;
 using DemoFl.Sites.Tests.Projects;
@@ -8,7 +7,7 @@ using DemoFl.Sites.Tests.Projects;
 namespace DemoFl.Sites.Tests.Training;
 
 /// <summary>Sites with default settings. Their patients have twelve diagnoses, a lab value, a stay and an outcome.</summary>
-internal sealed class TrainingConsortium(ProjectService service, Random random) : IAsyncDisposable
+internal sealed class DiagnosisOwners(HostedFederation service, Random random) : IAsyncDisposable
 {
     public const int Diagnoses = 12;
 
@@ -19,7 +18,7 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
 
     private int _patients;
 
-    public ProjectService Service => service;
+    public HostedFederation Service => service;
 
     /// <summary>Whether the owners approve findings too. They always approve the job itself.</summary>
     public bool AcceptsFindings { get; set; }
@@ -31,16 +30,16 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
     /// <param name="deaths">The patients who have died, at each site.</param>
     /// <param name="allowsTrees">Whether the owners' policies name that task.</param>
     /// <param name="sites">The number of sites.</param>
-    public static async Task<TrainingConsortium> StartAsync(int seed, int deaths = Patients / 2, bool allowsTrees = false, int sites = 3)
+    public static async Task<DiagnosisOwners> StartAsync(int seed, int deaths = Patients / 2, bool allowsTrees = false, int sites = 3)
     {
         var policy = allowsTrees ? new OwnerPolicy { Subjects = ["trees"] } : null;
-        var consortium = new TrainingConsortium(await ProjectService.StartAsync(sites, policy), new Random(seed));
-        foreach (string site in consortium.Service.Sites)
+        var owners = new DiagnosisOwners(await TrialProject.StartAsync(sites, policy), new Random(seed));
+        foreach (string site in owners.Service.Sites)
         {
-            consortium.Write(site, [.. Enumerable.Range(0, Patients).Select(row => consortium.Row(died: row < deaths))]);
+            owners.Write(site, [.. Enumerable.Range(0, Patients).Select(row => owners.Row(died: row < deaths))]);
         }
 
-        return consortium;
+        return owners;
     }
 
     public bool[] DrawDiagnoses() => [.. Names.Select(_ => random.Next(2) == 0)];
@@ -82,7 +81,7 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
         Findings.Clear();
         uint number = await SubmitAsync(target, keys);
         var end = service.EndOfAsync(number);
-        await StandingFederation.PollAsync(() => end.IsCompleted || !Decide());
+        await Polling.UntilAsync(() => end.IsCompleted || !Decide());
         if (end.IsCompleted)
         {
             await service.ResultAsync(number);
@@ -92,7 +91,7 @@ internal sealed class TrainingConsortium(ProjectService service, Random random) 
         await service.UntilWaitingAsync(number, "it waits for its owner's approval");
         await JobCommandAsync("stop", $"{number}");
         await end;
-        await StandingFederation.PollAsync(() => !service.Pending.Any(request => request.Ask.Kind is AskKind.Job or AskKind.Question));
+        await Polling.UntilAsync(() => !service.Pending.Any(request => request.Ask.Kind is AskKind.Job or AskKind.Question));
         return null;
     }
 

@@ -1,19 +1,12 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands;
-using DemoFl.Cli.Tests.Nodes;
 using DemoFl.Consent;
 using DemoFl.Hosting;
-using DemoFl.Hosting.Nodes;
 using DemoFl.JobCode;
 using DemoFl.JobCode.Tests;
 using DemoFl.Jobs;
-using DemoFl.Node;
 using DemoFl.Privacy;
-using DemoFl.Relay;
-using DemoFl.Relay.Jobs;
 using DemoFl.Rounds.Functions;
-using DemoFl.Wire.Connections;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Sites.Tests.Disclosure;
 
@@ -27,8 +20,8 @@ internal enum JobKind
     Code,
 }
 
-/// <summary>A job service and four nodes with tables at level strict, in one process. Only training code starts others.</summary>
-internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
+/// <summary>Four owners of tables at level strict, who decide on each kind of job. Only training code starts other processes.</summary>
+internal sealed class StrictOwners : IAsyncDisposable
 {
     public const string Four = "north,east,south,west";
     public const string Three = "north,east,south";
@@ -45,15 +38,18 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
             def train(self, parameters, plan): return demofl.Update({"w": parameters["w"] + 1}, 1, 0, 0, 1)
         """;
 
-    private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
-    private readonly CancellationTokenSource _stop = new(Timeouts.Hang);
-    private readonly IdentityKey _key = IdentityKey.Create();
-    private readonly List<Task> _nodes = [];
+    private readonly List<Task> _abandoned = [];
     private readonly Lock _deciding = new();
+    private readonly HostedFederation _service;
+    private readonly TemporaryFolder _folder;
     private readonly Random _random;
-    private JobServer _server = null!;
 
-    private StrictConsortium(int seed) => _random = new Random(seed);
+    private StrictOwners(HostedFederation service, int seed)
+    {
+        _service = service;
+        _folder = service.Folder;
+        _random = new Random(seed);
+    }
 
     /// <summary>The last job's reason for ending.</summary>
     public string Reason { get; private set; } = "";
@@ -79,16 +75,36 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     /// <summary>Whether north has read its table for a job.</summary>
     public bool IsAsked => AskedQuestion.Read(_folder["north.csv.book"]) is not [];
 
-    private JobClient Client => field ??= Connect(_stop.Token);
+    private JobClient Client => field ??= _service.Client;
 
     /// <param name="seed">Draws the tables.</param>
     /// <param name="hasRoster">Whether nodes know the sites' keys by name.</param>
     /// <param name="code">The interpreter of training code.</param>
-    public static async Task<StrictConsortium> StartAsync(int seed, bool hasRoster, CodeSettings code)
+    public static async Task<StrictOwners> StartAsync(int seed, bool hasRoster, CodeSettings code)
     {
-        var consortium = new StrictConsortium(seed);
-        await consortium.StartAsync(hasRoster, code);
-        return consortium;
+        string[] sites = Four.Split(',');
+        var settings = new HostedSettings
+        {
+            Sites = sites,
+            Roster = hasRoster ? sites : null,
+            Policy = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } },
+
+            // Held-out rows would hide a few changed ones from built-in training.
+            Data = path => HostedSettings.TableAt($"{path}.csv,test=0") with { Code = code },
+            Node = host =>
+                host with
+                {
+                    TrainsUnasked = true,
+                    Floors = new() { AllowPlain = true },
+                    Allowed = ["statistics", "table-one", "functions"],
+                },
+        };
+        var service = await HostedFederation.StartServiceAsync(settings);
+        var owners = new StrictOwners(service, seed);
+        owners.WriteInputs();
+        service.StartAll(FunctionSites.WithFunctions(SumAgesAsync));
+        await service.UntilOnlineAsync();
+        return owners;
     }
 
     /// <summary>Adds rows to north's table, or with a negative number removes drawn ones.</summary>
@@ -119,7 +135,7 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         var job = await Client.SubmitAsync(ValuesOf(kind, keys), "pair");
         var ending = kind == JobKind.Functions ? CallAsync(job.Number) : FollowAsync(job.Number);
         bool isDeclined = false;
-        await StandingFederation.PollAsync(() =>
+        await Polling.UntilAsync(() =>
         {
             bool hasEnded = ending.IsCompleted;
             isDeclined = !Decide(approves);
@@ -128,52 +144,21 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         if (isDeclined && !ending.IsCompleted)
         {
             // The server's end aborts it.
-            _nodes.Add(ending);
+            _abandoned.Add(ending);
             return false;
         }
 
         return await ending;
     }
 
-    public void On(string node, NodeEvent happened) { }
-
     public async ValueTask DisposeAsync()
     {
-        _server.Stop();
-        await _stop.CancelAsync();
-        await Task.WhenAll(_nodes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _server.DisposeAsync();
-        _key.Dispose();
-        _stop.Dispose();
-        _folder.Dispose();
+        await _service.DisposeAsync();
+        await Task.WhenAll(_abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task StartAsync(bool hasRoster, CodeSettings code)
-    {
-        WriteInputs();
-        var roster = Roster.Empty.With(new RosterEntry("hub", _key.PublicKey, IsServer: true));
-        foreach (string name in Four.Split(','))
-        {
-            File.WriteAllLines(_folder[$"{name}.csv"], ["age,dose,died", .. RowsOf(_random.Next(80, 160))]);
-            Directory.CreateDirectory(_folder[name]);
-            using var key = IdentityKey.LoadOrCreate(_folder[name, $"{name}.key"]);
-            roster = roster.With(new RosterEntry(name, key.PublicKey));
-        }
-
-        var settings = new ServerSettings
-        {
-            Key = _key,
-            Trust = Trust(),
-            AdminToken = AdminToken.LoadOrCreate(_folder["token"]),
-            Folder = Directory.CreateDirectory(_folder["server"]).FullName,
-            Port = 0,
-        };
-        _server = await JobServer.StartAsync(settings, new JobDesk(), _ => { });
-        _nodes.AddRange(Four.Split(',').Select(name => Task.Run(() => RunNodeAsync(name, Trust(), code))));
-        await OnlineNodes.AwaitAsync(_server, _nodes);
-
-        ITrustPolicy Trust() => hasRoster ? new RosterTrust(roster) : new FirstUseTrust();
-    }
+    private static Task<CallValue?> SumAgesAsync(string function, TableValue? table, CancellationToken cancellation) =>
+        Task.FromResult<CallValue?>(FunctionSites.Number(table!.Columns[0].Numbers.Sum()));
 
     private void WriteInputs()
     {
@@ -183,6 +168,10 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
         _folder.Write("plan.yaml", "task: study\nquestions:\n  ages:\n    task: table-one\n    columns: [age]\n");
         Directory.CreateDirectory(_folder["code"]);
         File.WriteAllText(_folder["code", "trainer.py"], Trainer);
+        foreach (string name in _service.Sites)
+        {
+            File.WriteAllLines(_folder[$"{name}.csv"], ["age,dose,died", .. RowsOf(_random.Next(80, 160))]);
+        }
     }
 
     private string[] RowsOf(int count) =>
@@ -191,26 +180,6 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
                 .Range(0, count)
                 .Select(_ => $"{_random.Next(30, 90)},{_random.Next(1, 900)},{(_random.Next(2) == 0 ? "no" : "yes")}"),
         ];
-
-    private async Task RunNodeAsync(string name, ITrustPolicy trust, CodeSettings code)
-    {
-        var policy = new OwnerPolicy { Levels = new Dictionary<string, ProtectionLevel> { [""] = ProtectionLevel.Strict } };
-        using var owner = new DataOwner(policy, _folder[name]);
-
-        // Held-out rows would hide a few changed ones from built-in training.
-        string spec = _folder[$"{name}.csv"] + ",test=0";
-        var data = new DataSettings(new Dictionary<string, string> { [""] = spec }, new(), 1) { Code = code };
-        var host = new NodeHost([_server.Address], name, owner, data, trust, this)
-        {
-            Stays = true,
-            TrainsUnasked = true,
-            Floors = new() { AllowPlain = true },
-            Allowed = ["statistics", "table-one", "functions"],
-            Messages = TextWriter.Null,
-            OwnFunctions = table => new SumOfAges(table!),
-        };
-        await host.RunAsync(NullLoggerFactory.Instance, _stop.Token);
-    }
 
     private JobValues ValuesOf(JobKind kind, string[] keys) =>
         kind switch
@@ -225,10 +194,9 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
     private bool Decide(Func<Ask, bool> approves)
     {
         using var scope = _deciding.EnterScope();
-        foreach (string name in Four.Split(',').Where(name => name != Absent))
+        foreach (string name in _service.Sites.Where(name => name != Absent))
         {
-            var requests = ShownRequest.In(_folder[name], new ApprovalPlaces(_folder[name]).All());
-            foreach (var pending in requests.Where(request => request.IsPending))
+            foreach (var pending in _service.RequestsAt(name).Where(request => request.IsPending))
             {
                 if (name == "north" && Postponed is { } purpose && pending.Ask.Purpose == purpose)
                 {
@@ -257,11 +225,11 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
 
     private async Task<bool> CallAsync(uint number)
     {
-        await using var job = await DrivenJob.AttachAsync(Connect, number, _stop.Token);
+        await using var job = await DrivenJob.AttachAsync(_service.Connect, number, _service.Stopping);
         try
         {
-            var answer = await job.CallAsync(FunctionsFederation.Summed("ages"), _stop.Token);
-            Total = FunctionsFederation.NumberIn(answer.Value);
+            var answer = await job.CallAsync(FunctionSites.Summed("ages"), _service.Stopping);
+            Total = FunctionSites.NumberIn(answer.Value);
             await job.CloseAsync();
             return true;
         }
@@ -270,22 +238,5 @@ internal sealed class StrictConsortium : INodeObserver, IAsyncDisposable
             Reason = refusal.Message;
             return false;
         }
-    }
-
-    private JobClient Connect(CancellationToken cancellation)
-    {
-        var connection = new OperatorConnection([_server.Address]) { Proxy = ServerProxy.None, LocalTokenFile = _folder["token"] };
-        return connection.Jobs(TextWriter.Null, cancellation);
-    }
-
-    private sealed class SumOfAges(TableValue table) : ISiteFunctions
-    {
-        public Task<CallValue?> CallAsync(
-            string function,
-            bool isReleased,
-            MapValue arguments,
-            MapValue? labels,
-            CancellationToken cancellation
-        ) => Task.FromResult<CallValue?>(FunctionsFederation.Number(table.Columns[0].Numbers.Sum()));
     }
 }
