@@ -50,8 +50,8 @@ def service(pooled, request):
         yield service
 
 
-def propose(analyst, **keys):
-    return analyst.propose(name="trial", purpose="Scores, by arm", sites=SITES, schema=SCHEMA, ends=ENDS, **keys)
+def propose(analyst, name="trial", **keys):
+    return analyst.propose(name=name, purpose="Scores, by arm", sites=SITES, schema=SCHEMA, ends=ENDS, **keys)
 
 
 def decide(service, site, *options):
@@ -61,7 +61,7 @@ def decide(service, site, *options):
     service.run("approve", number, *options, f"--keys={site}")
 
 
-def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service, pooled, capsys):
+def test_an_approved_project_supplies_sites_schema_and_cohort_and_a_denial_ends_the_wait(service, pooled, capsys):
     analyst = service.analyst
     assert len(analyst.projects()) == 0
     project = propose(analyst, where="age >= 40", work=["studies", "training"], max_questions=20)
@@ -88,21 +88,18 @@ def test_a_project_is_approved_once_and_supplies_sites_schema_and_cohort(service
     wait_for(lambda: (project.sites().rounds < 10_000).all(), "the sites' next reports")
     assert analyst.project("trial").sites()[["state", "questions"]].values.tolist() == [["approved", 19]] * 3
 
+    denied = propose(analyst, name="second")
+    for site in SITES:
+        decide(service, site, "--deny", "--note=Ask the board first.")
+    with pytest.raises(demofl.Error, match="denied the project.*Ask the board first"):
+        denied.wait(timeout=JOB_SECONDS)
+    assert list(denied.sites().state) == ["denied"] * 3
+
     with Service(Path("other")) as other:
         other.start_server()
         propose(other.analyst)
         with pytest.raises(demofl.Error, match="trial is of another service"):
             other.analyst.submit(project=project, task="table-one")
-
-
-def test_waiting_ends_when_the_owners_deny_the_project(service):
-    project = propose(service.analyst)
-    for site in SITES:
-        decide(service, site, "--deny", "--note=Ask the board first.")
-
-    with pytest.raises(demofl.Error, match="denied the project.*Ask the board first"):
-        project.wait(timeout=JOB_SECONDS)
-    assert list(project.sites().state) == ["denied"] * 3
 
 
 @pytest.mark.skipif(not shutil.which("bwrap"), reason="needs bubblewrap")

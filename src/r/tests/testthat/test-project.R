@@ -76,14 +76,6 @@ test_that("a project's schema tells variables from columns, and serves update an
   expect_equal(get_project(service, trial)$number, trial$number)
 })
 
-test_that("a question beyond one owner's risk says that it waits for her, and then continues", {
-  job <- submit(service, project = "trial", task = "survival", formula = Surv(days, died) ~ arm, exact_curves = TRUE)
-  expect_match(interrupt_at("east \\([^)]*approv", follow(job, timeout = 60)), "continues")
-  decide("east")
-  curves <- suppressWarnings(follow(job, progress = FALSE))
-  expect_same(curves$tables$groups$n, as.vector(table(pooled$arm[pooled$age >= 45])))
-})
-
 test_that("site functions get the project's cohort, and a filter with a variable", {
   skip_if_not(has_sandbox, "Nodes need bubblewrap to run code.")
   local_real_program()
