@@ -4,9 +4,7 @@ namespace DemoFl.Tests;
 internal static class SourceProjects
 {
     public static string[] Folders { get; } =
-    [
-        .. Directory.GetDirectories(Path.Combine(Repository.Root, "src")).SelectMany(layer => Directory.GetDirectories(layer, "DemoFl.*")),
-    ];
+    [.. Directory.GetDirectories(Path.Combine(Repository.Root, "src")).SelectMany(layer => Directory.GetDirectories(layer, "DemoFl.*"))];
 
     public static string FolderOf(string project) => Folders.Single(folder => Path.GetFileName(folder) == project);
 }

@@ -78,7 +78,7 @@ def check_releases(documents: Texts) -> Iterator[str]:
 
 
 def check_types(documents: Texts, sources: Texts) -> Iterator[str]:
-    known = set()
+    known: set[str] = set()
     for path, text in sources.items():
         known.update(re.split(r"[/.]", path), re.findall(r"\b(?:class|record|struct|interface|enum) ([A-Z]\w+)", text))
     for page in PAGES_OF_TYPES:
@@ -89,7 +89,7 @@ def check_types(documents: Texts, sources: Texts) -> Iterator[str]:
 
 def check_named_tests(documents: Texts, sources: Texts) -> Iterator[str]:
     """Each promise of the design and each error message names tests."""
-    tests = set()
+    tests: set[str] = set()
     for path, text in sources.items():
         test_class = posixpath.basename(path).split(".")[0]
         methods = re.findall(r"(?s)\[\w*(?:Fact|Theory)\b.*?\n +(?:public|internal) [\w<> ]+ (\w+)\(", text)

@@ -63,7 +63,8 @@ public sealed class BuyerWarningTests
         }
     }
 
-    private static Task SetRulesAsync(Members.Member owner, OwnerRules rules) => owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
+    private static Task SetRulesAsync(Members.Member owner, OwnerRules rules) =>
+        owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
 
     private static async Task<string[]> WarningsAsync(TriedMarket market) =>
         [.. (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.SelectMany(order => order.Status.Notices)];

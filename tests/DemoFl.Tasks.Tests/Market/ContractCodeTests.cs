@@ -19,7 +19,10 @@ public sealed class ContractCodeTests
         using var process = Process.Start(
             new ProcessStartInfo(
                 "node",
-                [Path.Combine(Node, "compile.js"), Path.Combine(Repository.Root, "src", "Tasks", "DemoFl.Market", "Contract", $"{contract}.sol")]
+                [
+                    Path.Combine(Node, "compile.js"),
+                    Path.Combine(Repository.Root, "src", "Tasks", "DemoFl.Market", "Contract", $"{contract}.sol"),
+                ]
             )
             {
                 RedirectStandardOutput = true,

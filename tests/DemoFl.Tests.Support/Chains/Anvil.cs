@@ -9,7 +9,13 @@ internal sealed class Anvil : IAsyncDisposable
 {
     public static readonly string Program = Path.Combine(
         Repository.Root,
-        "tests", "DemoFl.Tasks.Tests", "Market", "Node", "node_modules", ".bin", "anvil"
+        "tests",
+        "DemoFl.Tasks.Tests",
+        "Market",
+        "Node",
+        "node_modules",
+        ".bin",
+        "anvil"
     );
 
     private readonly Started _process;

@@ -435,13 +435,19 @@ public sealed partial class KitTests : ConfiguredTests
         await FoundAsync();
         string[] install = ["kit", "install", Folder["kits", "north.kit"], "--folder", Folder["north"]];
         await RunAsync(install);
-        Assert.Equal(Lab.Doctor.Verdict.Fail, Cli.Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict);
+        Assert.Equal(
+            Lab.Doctor.Verdict.Fail,
+            Cli.Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict
+        );
 
         var (_, output, _) = await ConsoleRun.InvokeAsync([.. install, "--allow-code"]);
         Assert.Contains("until node.yaml sets code-python", output, StringComparison.Ordinal);
         await RunAsync(install);
 
-        Assert.Equal(Lab.Doctor.Verdict.Ok, Cli.Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict);
+        Assert.Equal(
+            Lab.Doctor.Verdict.Ok,
+            Cli.Configuration.UnitCheck.Of("north", [new JobCode.CodeSettings()], Folder["north"])!.Verdict
+        );
         Assert.Contains("SystemCallFilter=@mount sethostname", File.ReadAllLines(Folder["north", "demofl-north.service"]));
         string[] ofServer = ["kit", "install", Folder["kits", "s1.kit"], "--folder", Folder["s1"], "--allow-code"];
         await RefusesAsync("--allow-code is for a site, and this kit is for a {kind}. Leave it out.", ofServer);

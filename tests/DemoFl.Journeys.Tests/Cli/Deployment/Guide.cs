@@ -9,7 +9,14 @@ namespace DemoFl.Cli.Tests.Deployment;
 internal sealed partial class Guide
 {
     /// <summary>The folder of the scripts.</summary>
-    public static readonly string StandIns = Path.Combine(Repository.Root, "tests", "DemoFl.Journeys.Tests", "Cli", "Deployment", "StandIns");
+    public static readonly string StandIns = Path.Combine(
+        Repository.Root,
+        "tests",
+        "DemoFl.Journeys.Tests",
+        "Cli",
+        "Deployment",
+        "StandIns"
+    );
 
     /// <summary>The pages that install or upgrade a deployment.</summary>
     public static readonly string Page = Read("deployment.md") + Read("../../CHANGELOG.md") + Read("overlays.md");

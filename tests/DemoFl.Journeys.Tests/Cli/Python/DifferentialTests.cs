@@ -12,14 +12,10 @@ public sealed class DifferentialTests
     /// <summary>The first six questions cover every task. Seed 3 has times in years, a workbook, a squared year and nested terms.</summary>
     [RFact]
     public Task Studies_SeededDraws_EqualR() =>
-        PassInHostAsync(
-            "studies.py",
-            ["--first=3", "--draws=1", .. Enumerable.Range(0, 6).Select(number => $"--question={number}")]
-        );
+        PassInHostAsync("studies.py", ["--first=3", "--draws=1", .. Enumerable.Range(0, 6).Select(number => $"--question={number}")]);
 
     [RFact]
-    public Task Studies_BrokenAssumptions_AreRightRefusedOrWarnedOf() =>
-        PassInHostAsync("studies.py", "--assumptions", "--draws=1");
+    public Task Studies_BrokenAssumptions_AreRightRefusedOrWarnedOf() => PassInHostAsync("studies.py", "--assumptions", "--draws=1");
 
     [PythonFact("torch", "pandas")]
     public Task Pairs_SeededDraws_AreAlikeLocallyAndOnAService() => PassInHostAsync("pairs.py", "--quick");

@@ -108,7 +108,9 @@ public sealed class PrivateJobTests : FolderTests
     public void Routes_OfThisTest_AreAllThatTheServerHas()
     {
         string[] files = ["Hosting/HttpPages.cs", "Pages/ResultPages.cs"];
-        string source = string.Concat(files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, "src", "Roles", "DemoFl.Relay", file))));
+        string source = string.Concat(
+            files.Select(file => File.ReadAllText(Path.Combine(Repository.Root, "src", "Roles", "DemoFl.Relay", file)))
+        );
         var served = Regex.Matches(source, "\"(/[\\w./]*)\"").Select(literal => literal.Groups[1].Value).ToArray();
 
         Assert.Contains("/console/events", served);

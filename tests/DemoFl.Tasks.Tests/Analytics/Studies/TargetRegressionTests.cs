@@ -150,7 +150,8 @@ public sealed class TargetRegressionTests : InMemoryFolderTests
         Assert.StartsWith("Overdispersion", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
     }
 
-    private static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Tasks.Tests", "Analytics", "Studies", "Release3", file);
+    private static string PathOf(string file) =>
+        Path.Combine(Repository.Root, "tests", "DemoFl.Tasks.Tests", "Analytics", "Studies", "Release3", file);
 
     private static JsonNode Expected(string question) => JsonNode.Parse(File.ReadAllText(PathOf("outcomes.json")))![question]!;
 

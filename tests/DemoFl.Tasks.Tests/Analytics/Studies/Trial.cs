@@ -25,7 +25,8 @@ internal static class Trial
           {"name": "calls", "type": "integer"}, {"name": "noise", "type": "number"}, {"name": "centre", "type": "integer"}]}
         """;
 
-    public static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Tasks.Tests", "Analytics", "Studies", "Reference", file);
+    public static string PathOf(string file) =>
+        Path.Combine(Repository.Root, "tests", "DemoFl.Tasks.Tests", "Analytics", "Studies", "Reference", file);
 
     public static Hospitals In(TemporaryFolder folder)
     {

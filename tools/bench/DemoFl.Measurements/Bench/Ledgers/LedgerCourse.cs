@@ -46,7 +46,8 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
             Rule = Rule,
         };
         var parts = Partitioner.Split(Data.Train, "iid", Holders, seed: 1);
-        Holder[] holders = [.. keys.Select((key, index) => new Holder(index, key, Data.Train.Subset(parts[index])))];
+        var datasets = parts.Select(part => Data.Train.Subset(part)).ToArray();
+        Holder[] holders = [.. keys.Select((key, index) => new Holder(index, key, datasets[index]))];
         var state = LedgerState.Begin(terms);
         for (int round = 0; round < Rounds; round++)
         {
