@@ -1,7 +1,10 @@
+using DemoFl.Cli.Tests;
+using DemoFl.Diagnostics;
+
 namespace DemoFl.Relay.Tests.Browser;
 
 /// <summary>
-/// The study tutorial's service and sites, as processes. North starts from a configuration file and has the owner's page, and the other
+/// The study tutorial's service and sites, as commands. North starts from a configuration file and has the owner's page, and the other
 /// sites answer plans unasked.
 /// </summary>
 internal sealed class TrialSites : IDisposable
@@ -9,7 +12,7 @@ internal sealed class TrialSites : IDisposable
     /// <summary>Replaces the name of the column sex.</summary>
     public const string Column = "<i>sex</i>";
 
-    private readonly List<Started> _processes = [];
+    private readonly List<RunningProgram> _commands = [];
     private string _server = "";
 
     public TemporaryFolder Folder { get; } = new();
@@ -81,20 +84,21 @@ internal sealed class TrialSites : IDisposable
 
     public void Dispose()
     {
-        _processes.ForEach(process => process.Dispose());
+        _commands.Reverse();
+        _commands.ForEach(command => command.Dispose());
         Folder.Dispose();
     }
 
-    public static async Task<JsonNode> EventAsync(Started process, string kind) =>
-        JsonNode.Parse(await process.LineAsync(line => line.Contains($"\"event\":\"{kind}\"", StringComparison.Ordinal)))!;
+    public static async Task<JsonNode> EventAsync(RunningProgram command, string kind) =>
+        JsonNode.Parse(await command.LineAsync(line => line.Contains($"\"event\":\"{kind}\"", StringComparison.Ordinal)))!;
 
-    /// <summary>The tested program may also be the published single file.</summary>
-    public Started Start(string line)
+    public RunningProgram Start(string line)
     {
-        string[] program = Path.GetExtension(TestedProgram.Path) == ".dll" ? [Started.Host, TestedProgram.Path] : [TestedProgram.Path];
-        var start = Started.Command(program[0], [.. program[1..], .. line.Split(' '), "--json"]);
-        start.WorkingDirectory = Folder.Path;
-        _processes.Add(new Started(start));
-        return _processes[^1];
+        var callers = CommandContext.Current;
+        CommandSetting.WorkIn(Folder.Path);
+        var command = Demofl.Start(line, "--json");
+        CommandContext.Current = callers;
+        _commands.Add(command);
+        return command;
     }
 }
