@@ -18,7 +18,7 @@ from project_graph import Project
 from slow_tests import ROOT, Unit
 
 # In the seconds of tests/costs.tsv.
-BUDGET = 500
+BUDGET = 460
 ROTATING_SHARE = 60
 
 SUBMISSION_HOURS = 12
@@ -91,7 +91,7 @@ def rotate(units: list[Unit], turn: int) -> tuple[list[Unit], list[Unit]]:
 
 def choose(units: list[Unit], nearness: dict[Unit, Nearness], turn: int) -> list[Unit]:
     share, others = rotate(units, turn)
-    affected = sorted((unit for unit in others if unit in nearness), key=nearness.__getitem__)
+    affected = sorted((unit for unit in others if unit in nearness), key=lambda unit: (nearness[unit], unit.is_long))
     chosen = []
     left = BUDGET
     for unit in share + affected:

@@ -29,6 +29,7 @@ class Unit:
     """The project that it tests, as project_graph names it."""
 
     seconds: int
+    is_long: bool = False
 
 
 def read_costs(root: Path) -> dict[str, int]:
@@ -60,7 +61,7 @@ def find(root: Path, projects: Collection[str]) -> list[Unit]:
     units = {}
 
     def add(name: str, path: str, project: str, tier: str) -> None:
-        units[name] = Unit(name, path, project, costs.get(name, UNMEASURED_SECONDS[tier]))
+        units[name] = Unit(name, path, project, costs.get(name, UNMEASURED_SECONDS[tier]), is_long=tier == "Long")
 
     for file in sorted(root.glob("tests/*.Tests/**/*.cs")):
         path = file.relative_to(root).as_posix()

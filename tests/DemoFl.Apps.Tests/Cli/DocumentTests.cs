@@ -12,7 +12,8 @@ public sealed partial class DocumentTests
     [Fact]
     public void Documents_EveryCommandLine_IsOneOfTheProgram()
     {
-        string[] lines = [.. Documents().SelectMany(CommandsOf)];
+        // A shell function's command is incomplete without the function's arguments.
+        string[] lines = [.. Documents().SelectMany(CommandsOf).Where(line => !line.Contains("$@", StringComparison.Ordinal))];
 
         Assert.InRange(lines.Length, 24, int.MaxValue);
         Assert.All(lines, line => Assert.Empty(ErrorsOf(line)));

@@ -37,7 +37,7 @@ public sealed class MachineOwnerTests
     [Fact]
     public void Machine_InEveryHost_IsKeptOnlyByItsLoop()
     {
-        string[] hosts = ["Coordinator", "Node", "Mesh", "Server", "Institution", "Marketplace", "Hosting"];
+        string[] hosts = ["Coordinator", "Node", "Mesh", "Relay", "Institution", "Marketplace", "Hosting"];
         var types = hosts.SelectMany(name => Assembly.Load($"DemoFl.{name}").GetTypes());
 
         // A lambda may capture the view that a watcher is given for one call.

@@ -105,7 +105,8 @@ public sealed class SecondJobTests : FolderTests
         Array.ForEach(requests[1..], Approve);
         Decide(requests[0], "Denied");
 
-        await FailureAsync(ResultAsync(service, second), "its owner has denied the job");
+        // The site finds the denial while it waits, or in the round that the others' approvals have opened, and words it accordingly.
+        await FailureAsync(ResultAsync(service, second), "owner has denied");
 
         Assert.Equal(requests, Requests());
         await nodes.StopAsync();

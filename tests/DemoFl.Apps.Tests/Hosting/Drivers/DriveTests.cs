@@ -9,6 +9,7 @@ using DemoFl.Rounds.Functions;
 namespace DemoFl.Hosting.Tests.Drivers;
 
 /// <summary><c>demofl drive</c> rehearses functions in Python.</summary>
+[Slow]
 public sealed class DriveTests : FolderTests
 {
     private const string TableCode = """

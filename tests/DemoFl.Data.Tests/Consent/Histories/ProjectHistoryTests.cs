@@ -4,6 +4,7 @@ namespace DemoFl.Consent.Tests.Histories;
 /// No answer leaves a node outside its project's terms or beyond its limits, and a job within them is answered unasked.
 /// <c>scripts/differential projects</c> draws more histories, and <c>scripts/verify mutants --projects</c> shows that they can fail.
 /// </summary>
+[Slow]
 public sealed class ProjectHistoryTests(ITestOutputHelper output)
 {
     /// <summary>From this seed on, a mutant meets histories of requests.</summary>

@@ -7,6 +7,7 @@ using static DemoFl.JobCode.Tests.FunctionSites;
 namespace DemoFl.JobCode.Tests;
 
 /// <summary>The runners of both languages in the sandbox.</summary>
+[Slow]
 public sealed class FunctionsProcessTests : CodeFolderTests
 {
     private const string Python = """

@@ -10,6 +10,7 @@ using static DemoFl.JobCode.Tests.FunctionSites;
 namespace DemoFl.JobCode.Tests;
 
 /// <summary>Jobs of site functions on a service, whose nodes have owners.</summary>
+[Slow]
 public sealed class SiteFunctionsTests : CodeFolderTests
 {
     /// <summary>The sum of 1 to 20, times 1 + 2 + 3.</summary>

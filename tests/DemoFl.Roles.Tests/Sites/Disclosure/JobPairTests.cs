@@ -13,6 +13,7 @@ namespace DemoFl.Sites.Tests.Disclosure;
 /// Two jobs of any kinds on strict tables, with a site or a few rows added or removed between them. The check knows only what the owners
 /// see. <c>scripts/differential job-pairs</c> draws more.
 /// </summary>
+[Slow]
 public sealed class JobPairTests(ITestOutputHelper output) : FolderTests
 {
     private const string WithoutSouth = "north,east,west";

@@ -7,6 +7,7 @@ using static DemoFl.Sites.Tests.Disclosure.StrictOwners;
 namespace DemoFl.Sites.Tests.Disclosure;
 
 /// <summary>Jobs with <c>settle-after</c> on a service. The site far has no node.</summary>
+[Slow]
 public sealed class SettledSitesTests : FolderTests
 {
     private const string Five = Four + ",far";

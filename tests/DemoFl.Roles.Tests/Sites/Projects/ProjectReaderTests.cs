@@ -7,6 +7,7 @@ using DemoFl.Relay.Jobs;
 namespace DemoFl.Sites.Tests.Projects;
 
 /// <summary>Only a project's analysts and the administrators read its jobs.</summary>
+[Slow]
 public sealed class ProjectReaderTests
 {
     private static readonly string[] Question = ["task=table-one", "columns=age"];

@@ -3,6 +3,7 @@ using DemoFl.Cli.OwnerPage;
 namespace DemoFl.Sites.Tests.Projects;
 
 /// <summary>The words that an owner and an analyst read while a project's job waits.</summary>
+[Slow]
 public sealed class ProjectRequestTests
 {
     private static readonly string[] Doses = ["task=table-one", "columns=dose"];

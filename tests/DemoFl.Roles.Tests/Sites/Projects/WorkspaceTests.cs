@@ -10,6 +10,7 @@ using DemoFl.Rounds.Functions;
 namespace DemoFl.Sites.Tests.Projects;
 
 /// <summary>A workspace's tie to one version of its data, and the reach of its files.</summary>
+[Slow]
 public sealed class WorkspaceTests
 {
     private static readonly JobOffer Offer = new(

@@ -7,6 +7,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Sites.Tests.Training;
 
 /// <summary>The findings of training and trees wait for the owner whom they concern, and ordinary jobs have none.</summary>
+[Slow]
 public sealed class TrainingFindingTests
 {
     private const string Revoked = "its owner has withdrawn an approval that the job needs; its owner can approve it with `demofl approve";

@@ -3,6 +3,7 @@ namespace DemoFl.Analytics.Tests.Audit;
 /// <summary>
 /// No curves of a project with default terms give a planted patient's time. <c>scripts/differential disclosure 20 0 curves</c> draws more.
 /// </summary>
+[Slow]
 public sealed class CurveAuditTests(ITestOutputHelper output)
 {
     private static readonly CurveProbe Plain = new("c");

@@ -9,6 +9,7 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Analytics.Tests.Audit;
 
 /// <summary>Ordinary answers that expose a person or a site at level audited, and do not with default settings.</summary>
+[Slow]
 public sealed class DifferencingTests : InMemoryFolderTests
 {
     private const string Audited = " | level=audited";

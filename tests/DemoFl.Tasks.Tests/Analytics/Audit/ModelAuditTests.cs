@@ -7,6 +7,7 @@ namespace DemoFl.Analytics.Tests.Audit;
 /// No logistic or Cox models of a project with default terms give a planted patient's secrets, and each check is needed for that.
 /// <c>scripts/differential disclosure 20 0 models</c> draws more sequences.
 /// </summary>
+[Slow]
 public sealed class ModelAuditTests(ITestOutputHelper output)
 {
     private static readonly ModelProbe Logistic = new(IsCox: false, ["arm"]);

@@ -7,6 +7,7 @@ namespace DemoFl.Analytics.Tests.Audit;
 /// Inside a project, the auditor reads a planted patient's value only through a finding that the project's request states, and that the
 /// patient's site has logged. <c>scripts/differential disclosure 20 0 project</c> draws more sequences.
 /// </summary>
+[Slow]
 public sealed class ProjectAuditTests(ITestOutputHelper output) : InMemoryFolderTests
 {
     /// <summary>The first words of each finding that has let the auditor read a value, and the request's words for it.</summary>

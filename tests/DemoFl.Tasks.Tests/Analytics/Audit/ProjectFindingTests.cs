@@ -7,6 +7,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Analytics.Tests.Audit;
 
 /// <summary>A project's owners are asked about the findings that hold for the total, and once about the same persons and columns.</summary>
+[Slow]
 public sealed class ProjectFindingTests : InMemoryFolderTests
 {
     private const string Overall = "table-one | columns=load";

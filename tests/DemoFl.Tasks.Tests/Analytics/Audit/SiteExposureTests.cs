@@ -7,6 +7,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Analytics.Tests.Audit;
 
 /// <summary>In a project with default terms, neither a total of two sites nor a failure shows a site's figures unasked.</summary>
+[Slow]
 public sealed class SiteExposureTests : InMemoryFolderTests
 {
     private const string FewSites = "Too few other sites";

@@ -6,6 +6,7 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Tests.Notation;
 
 /// <summary>A formula has the columns of R's <c>model.matrix</c>.</summary>
+[Slow]
 public sealed class DesignMatrixTests : InMemoryFolderTests
 {
     private static readonly TableSchema Schema = TableSchema.Parse(Encoding.UTF8.GetBytes(FormulaTable.Schema));

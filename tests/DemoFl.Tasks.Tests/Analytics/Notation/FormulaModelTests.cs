@@ -8,6 +8,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Analytics.Tests.Notation;
 
 /// <summary>Columns of 0 and 1, effects by stratum, events of trials and weights of 0 give R's models, with no small cell.</summary>
+[Slow]
 public sealed class FormulaModelTests : InMemoryFolderTests
 {
     private const string Trials = "cbind(events, trials - events)";

@@ -11,6 +11,7 @@ using DemoFl.Reporting;
 namespace DemoFl.Analytics.Tests.Studies;
 
 /// <summary>Pooled curves, beside the exact ones that <see cref="StudyReferenceTests"/> compares with R.</summary>
+[Slow]
 public sealed class PooledCurveTests : InMemoryFolderTests
 {
     private const string Schema = """

@@ -5,6 +5,7 @@ using static DemoFl.JobCode.Tests.FunctionSites;
 namespace DemoFl.JobCode.Tests;
 
 /// <summary>Nodes with owners, and a driver that checks nothing itself.</summary>
+[Slow]
 public sealed class DeclaredJobTests : CodeFolderTests
 {
     private const string Sites = """
