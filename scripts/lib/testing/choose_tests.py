@@ -22,7 +22,6 @@ BUDGET = 460
 ROTATING_SHARE = 60
 
 SUBMISSION_HOURS = 12
-OWN_FILE = -1
 
 
 @dataclass(frozen=True, order=True)
@@ -30,10 +29,13 @@ class Nearness:
     """Of a test to a change. The smaller one runs first."""
 
     distance: int
-    """The references between the changed project and the tested one, or OWN_FILE."""
+    """The references between the changed project and the tested one."""
 
     age: int
     """0 for the latest change."""
+
+    is_other_file: bool = True
+    """Whether the test's own file is not the changed one."""
 
 
 def git(*arguments: str) -> list[str]:
@@ -42,19 +44,34 @@ def git(*arguments: str) -> list[str]:
     return done.stdout.splitlines() if done.returncode == 0 else []
 
 
-def changed_paths() -> list[list[str]]:
-    """The paths of each change, the latest first.
+def changed_commits() -> list[str]:
+    """The commits after CI_BASE, or else those that the upstream branch lacks, the latest first.
 
-    Without CI_BASE, the changes are those that the upstream branch lacks. A fresh clone has none, and nothing in it tells where its last
-    submission began, so it takes the commits of the hours before the last one.
+    A fresh clone lacks none, and nothing in it tells where its last submission began. It takes the commits of the hours before its last.
     """
+    base = os.environ.get("CI_BASE", "")
+    # For a new branch, GitHub names a commit of zeros.
+    if base.strip("0"):
+        if not git("rev-parse", "--verify", f"{base}^{{commit}}"):
+            sys.exit(f"CI_BASE names {base}, which is no commit of this clone. Fetch it, or unset the variable.")
+        return git("rev-list", f"{base}..HEAD")
+    last_time = int(git("log", "-1", "--format=%ct")[0])
+    return git("rev-list", "@{upstream}..HEAD") or git("rev-list", f"--max-age={last_time - 3600 * SUBMISSION_HOURS}", "HEAD")
+
+
+def changed_paths() -> list[list[str]]:
+    """The paths of each change, the latest first."""
     uncommitted = git("diff", "--name-only", "HEAD") + git("ls-files", "--others", "--exclude-standard")
-    base = os.environ.get("CI_BASE") or "@{upstream}"
-    commits = git("rev-list", f"{base}..HEAD")
-    if not commits and not uncommitted:
-        last_time = int(git("log", "-1", "--format=%ct")[0])
-        commits = git("rev-list", f"--max-age={last_time - 3600 * SUBMISSION_HOURS}", "HEAD")
-    return [uncommitted, *(git("diff-tree", "-r", "--name-only", "--no-commit-id", commit) for commit in commits)]
+    return [uncommitted, *(git("diff-tree", "-r", "--name-only", "--no-commit-id", commit) for commit in changed_commits())]
+
+
+def reach_of(path: str, projects: dict[str, Project]) -> dict[str, int]:
+    """The projects whose tests a file can break, with their distances. No other project depends on a test's helper or data."""
+    if path.startswith("tests/DemoFl.Tests.Support/"):
+        return dict.fromkeys(projects, 1)
+    if path.startswith(slow_tests.FOLDERS) and path.count("/") > 2:
+        return {slow_tests.project_of(path, projects): 0}
+    return project_graph.distances_from(path, projects)
 
 
 def nearness_of(units: list[Unit], changes: list[list[str]], projects: dict[str, Project]) -> dict[Unit, Nearness]:
@@ -66,12 +83,14 @@ def nearness_of(units: list[Unit], changes: list[list[str]], projects: dict[str,
 
     of_project: dict[str, Nearness] = {}
     for path, age in ages.items():
-        for project, distance in project_graph.distances_from(path, projects).items():
+        for project, distance in reach_of(path, projects).items():
             found = Nearness(distance, age)
             of_project[project] = min(found, of_project.get(project, found))
 
     nearness = {unit: of_project[unit.project] for unit in units if unit.project in of_project}
-    nearness.update({unit: Nearness(OWN_FILE, ages[unit.path]) for unit in units if unit.path in ages})
+    for unit in nearness:
+        if unit.path in ages:
+            nearness[unit] = min(nearness[unit], Nearness(0, ages[unit.path], is_other_file=False))
     return nearness
 
 
@@ -113,7 +132,7 @@ def main() -> None:
     nearness = nearness_of(units, changed_paths(), projects)
     chosen = choose(units, nearness, turn=int(git("rev-list", "--count", "--first-parent", "HEAD")[0]))
     groups = {
-        "Slow tests of the changed projects": [unit for unit in nearness if nearness[unit].distance <= 0],
+        "Slow tests of the changed projects": [unit for unit in nearness if nearness[unit].distance == 0],
         "Of the projects that depend on them": [unit for unit in nearness if nearness[unit].distance > 0],
         "Of the others": [unit for unit in units if unit not in nearness],
     }

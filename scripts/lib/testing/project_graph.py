@@ -22,9 +22,11 @@ BUILD_FILES = ("*.csproj", "*.props", "*.targets", "*/packages.lock.json", "glob
 # The parts that have no project file.
 WITHOUT_FILE = {
     "Python": Project(("src/python/demofl/*", "src/python/examples/*", "examples/*", "tools/differential/*"), ("Cli",)),
-    "R": Project(("src/r/R/*", "src/r/inst/*"), ("Cli",)),
-    "Manual": Project(("README.md", "docs/*", "mkdocs.yml"), ("Cli", "Python", "R")),
-    "Deployment": Project((*BUILD_FILES, "deploy/*", "scripts/*", "tools/release/*", "src/python/backend/*"), ("Cli",)),
+    "R": Project(("src/r/*",), ("Cli",)),
+    "Manual": Project(("README.md", "docs/*", "mkdocs.yml", "tools/docs/*"), ("Cli", "Python", "R")),
+    "Packaging": Project((*BUILD_FILES, "*.slnf", "scripts/publish", "src/python/backend/*", "tools/release/notices/*"), ("Cli",)),
+    "Deployment": Project(("deploy/*",), ("Packaging",)),
+    "Scripts": Project(("scripts/*", "tools/release/*"), ()),
     "Spin": Project(("tools/verify/Spin/*",), ()),
 }
 

@@ -16,7 +16,20 @@ from cpu_seconds import read_parts
 ROOT = Path(__file__).resolve().parents[3]
 COSTS = "tests/costs.tsv"
 UNMEASURED_SECONDS = {"Slow": 5, "Long": 60}
-TESTS_OF_PACKAGING = ("test_build.py", "test_dependencies.py", "test_release.py")
+FOLDERS = ("tests/DemoFl.", "src/python/tests/", "src/r/tests/")
+
+# The tests whose folder does not name their project.
+PROJECT_OF_FILE = {
+    "InstallationTests.cs": "Packaging",
+    "PackageTests.cs": "Packaging",
+    "PublishTests.cs": "Packaging",
+    "test_build.py": "Packaging",
+    "test_dependencies.py": "Scripts",
+    "test_choice_of_tests.py": "Scripts",
+    "test_lint_rules.py": "Scripts",
+    "test_plain_code.py": "Scripts",
+    "test_release.py": "Scripts",
+}
 
 
 @dataclass(frozen=True)
@@ -50,6 +63,10 @@ def tiers_in(source: str) -> Iterator[tuple[str, str]]:
 
 def project_of(path: str, projects: Collection[str]) -> str:
     """A test project has a folder for each project that it tests. Other folders test the command, and through it everything."""
+    if Path(path).name in PROJECT_OF_FILE:
+        return PROJECT_OF_FILE[Path(path).name]
+    if path.startswith("src/"):
+        return "R" if path.startswith("src/r/") else "Python"
     folders = path.split("/")[2:-1]
     if folders[:1] == ["Cli"]:
         folders = folders[1:]
@@ -60,20 +77,21 @@ def find(root: Path, projects: Collection[str]) -> list[Unit]:
     costs = read_costs(root)
     units = {}
 
-    def add(name: str, path: str, project: str, tier: str) -> None:
-        units[name] = Unit(name, path, project, costs.get(name, UNMEASURED_SECONDS[tier]), is_long=tier == "Long")
+    def add(name: str, path: str, tier: str) -> None:
+        seconds = costs.get(name, UNMEASURED_SECONDS[tier])
+        units[name] = Unit(name, path, project_of(path, projects), seconds, is_long=tier == "Long")
 
     for file in sorted(root.glob("tests/*.Tests/**/*.cs")):
         path = file.relative_to(root).as_posix()
         for test_class, tier in tiers_in(file.read_text(encoding="utf-8")):
-            add(f"{test_class} {tier}", path, project_of(path, projects), tier)
+            add(f"{test_class} {tier}", path, tier)
     for file in root.glob("src/python/tests/**/test_*.py"):
         path = file.relative_to(root).as_posix()
         tier = "Long" if "pytest.mark.long" in file.read_text(encoding="utf-8") else "Slow"
-        add(path, path, "Deployment" if file.name in TESTS_OF_PACKAGING else "Python", tier)
+        add(path, path, tier)
     for file in root.glob("src/r/tests/testthat/test-*.R"):
         path = file.relative_to(root).as_posix()
-        add(path, path, "R", "Slow")
+        add(path, path, "Slow")
     return list(units.values())
 
 
@@ -83,7 +101,7 @@ def record(results: Path) -> None:
     for file in results.glob("cpu/*.tsv"):
         costs.update({name: max(1, round(cost.total)) for name, cost in read_parts(file).items()})
     names = sorted(unit.name for unit in find(ROOT, projects=()) if unit.name in costs)
-    heading = "# The CPU seconds of the slow tests, by which CI chooses among them. scripts/test --all --record-costs writes this file.\n"
+    heading = "# The CPU seconds of the slow and long tests, by which CI chooses among them. scripts/test --record-costs writes this file.\n"
     (ROOT / COSTS).write_text(heading + "".join(f"{costs[name]}\t{name}\n" for name in names))
 
 

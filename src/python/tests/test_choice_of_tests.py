@@ -16,7 +16,7 @@ PROJECTS = project_graph.read(ROOT)
 
 
 def units(project, count, seconds):
-    return [Unit(f"{project}{number} Slow", f"tests/{project}{number}.cs", project, seconds) for number in range(count)]
+    return [Unit(f"{project}{number} Slow", f"tests/DemoFl.Any.Tests/{project}/{number}.cs", project, seconds) for number in range(count)]
 
 
 def chosen_for(all_units, *changes, turn=0):
@@ -27,8 +27,8 @@ def chosen_for(all_units, *changes, turn=0):
     ("src/Tasks/DemoFl.Analytics/Any.cs", "Analytics", 0),
     ("src/Roles/DemoFl.Institution/Any.cs", "Marketplace", 1),
     ("src/Roles/DemoFl.Mesh/Any.cs", "Marketplace", 2),
-    ("src/Apps/DemoFl.Cli/Any.cs", "Deployment", 1),
-    ("src/Data/DemoFl.Tables/packages.lock.json", "Deployment", 0),
+    ("src/Apps/DemoFl.Cli/Any.cs", "Packaging", 1),
+    ("src/Data/DemoFl.Tables/packages.lock.json", "Packaging", 0),
     ("protos/demofl/v1/jobs.proto", "Wire", 0),
     ("src/r/inst/site.R", "JobCode", 0),
     ("src/Tasks/DemoFl.Analytics/Any.cs", "Market", None),
@@ -65,6 +65,17 @@ def test_a_changed_test_runs_although_its_project_has_not_changed():
     assert all(unit in chosen_for(all_units, [unit.path]) for unit in all_units[:10])
 
 
+@pytest.mark.parametrize("path, test", [
+    ("scripts/publish", "DemoFl.Cli.Tests.Deployment.PublishTests Long"),
+    ("scripts/lib/testing/choose_tests.py", "src/python/tests/test_choice_of_tests.py"),
+    ("tests/DemoFl.Tasks.Tests/Trees/Stored/any.state", "DemoFl.Trees.Tests.SameTreesTests Slow"),
+])
+def test_a_change_outside_the_projects_gets_its_test_at_every_commit(path, test):
+    all_units = slow_tests.find(ROOT, PROJECTS)
+
+    assert all(test in {unit.name for unit in chosen_for(all_units, [path], turn=turn)} for turn in range(150))
+
+
 def test_successive_commits_try_every_test_once():
     all_units = units("Mesh", 3 * choose_tests.ROTATING_SHARE, seconds=2)
 
@@ -81,7 +92,7 @@ def test_a_tier_belongs_to_the_class_below_it_or_around_it():
 
 @pytest.mark.parametrize("path, project", [
     ("tests/DemoFl.Tasks.Tests/Analytics/Audit/AuditorTests.cs", "Analytics"),
-    ("tests/DemoFl.Journeys.Tests/Cli/Deployment/PublishTests.cs", "Deployment"),
+    ("tests/DemoFl.Journeys.Tests/Cli/Deployment/ChartTests.cs", "Deployment"),
     ("tests/DemoFl.Apps.Tests/Cli/Nodes/OwnerTests.cs", "Cli"),
     ("tests/DemoFl.Journeys.Tests/Canary/CanaryTests.cs", "Cli"),
 ])
