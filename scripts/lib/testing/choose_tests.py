@@ -1,7 +1,7 @@
 """Prints the slow tests that CI runs for the latest changes, one unit on a line, and says on standard error what it leaves out.
 
-The budget is fixed. It goes first to a share of all tests, which rotates from commit to commit, and then to the tests that the changes can
-break, the nearest in the project graph first. CI_BASE names the commit that the changes follow.
+The budget is fixed. It goes first to the tests of the changed projects, then to a share of all tests, which rotates from commit to commit,
+and then to the tests of the projects that depend on a changed one, the nearest first. CI_BASE names the commit before the changes.
 """
 
 from __future__ import annotations
@@ -108,16 +108,22 @@ def rotate(units: list[Unit], turn: int) -> tuple[list[Unit], list[Unit]]:
     return share, ring[len(share):]
 
 
+def fill(candidates: list[Unit], seconds: int) -> list[Unit]:
+    """The candidates in their order, without those that no longer fit."""
+    taken = []
+    for unit in candidates:
+        if unit.seconds <= seconds:
+            taken.append(unit)
+            seconds -= unit.seconds
+    return taken
+
+
 def choose(units: list[Unit], nearness: dict[Unit, Nearness], turn: int) -> list[Unit]:
     share, others = rotate(units, turn)
-    affected = sorted((unit for unit in others if unit in nearness), key=lambda unit: (nearness[unit], unit.is_long))
-    chosen = []
-    left = BUDGET
-    for unit in share + affected:
-        if unit.seconds <= left:
-            chosen.append(unit)
-            left -= unit.seconds
-    return chosen
+    affected = sorted((unit for unit in share + others if unit in nearness), key=lambda unit: (nearness[unit], unit.is_long))
+    own = fill([unit for unit in affected if nearness[unit].distance == 0], BUDGET - ROTATING_SHARE)
+    further = [unit for unit in dict.fromkeys(share + affected) if unit not in own]
+    return own + fill(further, BUDGET - sum(unit.seconds for unit in own))
 
 
 def describe(title: str, units: list[Unit], chosen: list[Unit]) -> str:

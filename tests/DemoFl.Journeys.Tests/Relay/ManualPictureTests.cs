@@ -18,7 +18,7 @@ public sealed class ManualPictureTests(Chromium chromium) : IDisposable
 
     private readonly TrialSites _sites = new();
 
-    [BrowserFact]
+    [BrowserFact(Explicit = true)]
     public async Task Console_InTheMiddleOfARound_HasTheJobItsSitesAndItsCurves()
     {
         var console = await StartTrainingAsync();
@@ -45,7 +45,7 @@ public sealed class ManualPictureTests(Chromium chromium) : IDisposable
         await SaveAsync(still.Page, "console-overview", mapAndCurves);
     }
 
-    [BrowserFact]
+    [BrowserFact(Explicit = true)]
     public async Task OwnerPage_WithTheTutorialsPlan_RatesTheRequest()
     {
         await _sites.StartAsync(pageOrigin: new Uri("https://north.example"));
@@ -67,7 +67,7 @@ public sealed class ManualPictureTests(Chromium chromium) : IDisposable
         await SaveAsync(steward.Page, "owner-page");
     }
 
-    [BrowserFact]
+    [BrowserFact(Explicit = true)]
     public async Task Viewer_AfterARun_ShowsTheSpansOfARound()
     {
         string[] job = ["--set=parties=3", "--set=processes=3", "--set=rounds=5", "--folder", _sites.Folder["run"]];

@@ -5,7 +5,11 @@ namespace DemoFl.Cli.Tests.Manual;
 [Long]
 public sealed class SiteTests
 {
-    [PythonFact("mkdocs", "material")]
-    public Task Site_OfTheManual_BuildsWithoutAWarning() =>
-        Programs.RunAsync([Path.Combine(Repository.Root, "scripts", "docs"), "site"]).SucceededAsync();
+    [Fact]
+    public async Task Site_OfTheManual_BuildsWithoutAWarning()
+    {
+        Assert.SkipUnless(Programs.IsThere("mkdocs"), "Needs MkDocs: run scripts/test-deps --site.");
+
+        await Programs.RunAsync([Path.Combine(Repository.Root, "scripts", "docs"), "site"]).SucceededAsync();
+    }
 }
