@@ -101,7 +101,7 @@ def record(results: Path) -> None:
     for file in results.glob("cpu/*.tsv"):
         costs.update({name: max(1, round(cost.total)) for name, cost in read_parts(file).items()})
     names = sorted(unit.name for unit in find(ROOT, projects=()) if unit.name in costs)
-    heading = "# The CPU seconds of the slow and long tests, by which CI chooses among them. scripts/test --record-costs writes this file.\n"
+    heading = "# The CPU seconds of the slow and long tests, by which CI chooses. scripts/test --record-costs writes this file.\n"
     (ROOT / COSTS).write_text(heading + "".join(f"{costs[name]}\t{name}\n" for name in names))
 
 
