@@ -64,26 +64,40 @@ internal sealed class NaturalSpline
 
     /// <summary>One function of the basis, counted from 1.</summary>
     /// <exception cref="ExpressionException">There is no such function.</exception>
-    public Func<double, double> Column(double number, Syntax call) =>
-        double.IsInteger(number) && number >= 1 && number <= Width
-            ? x => At(x)[(int)number + 1]
-            : throw call.Error($"the spline has {Width} columns");
-
-    private double[] At(double x)
+    public Func<double, double> Column(double number, Syntax call)
     {
-        double inside = Math.Clamp(x, Knots[0], Knots[^1]);
-        double[] values = BSplines(inside, Degree, derivative: 0);
-        if (x != inside)
+        if (!double.IsInteger(number) || number < 1 || number > Width)
         {
-            // Beyond the outer knots, each function continues along its tangent.
-            double[] slopes = BSplines(inside, Degree, derivative: 1);
-            for (int i = 0; i < values.Length; i++)
-            {
-                values[i] += slopes[i] * (x - inside);
-            }
+            throw call.Error($"the spline has {Width} columns");
         }
 
-        return Reflected(values[1..]);
+        double[] values = Array.ConvertAll(Knots, knot => At(knot, derivative: 0)[(int)number + 1]);
+        double[] slopes = Array.ConvertAll(Knots, knot => At(knot, derivative: 1)[(int)number + 1]);
+        return x => Interpolate(x, values, slopes);
+    }
+
+    private double[] At(double knot, int derivative) => Reflected(BSplines(knot, Degree, derivative)[1..]);
+
+    /// <summary>A cubic follows from its values and slopes at two knots. Beyond the outer knots, it continues along its tangent.</summary>
+    private double Interpolate(double x, double[] values, double[] slopes)
+    {
+        if (x <= Knots[0] || x >= Knots[^1])
+        {
+            Index end = x <= Knots[0] ? 0 : ^1;
+            return values[end] + (slopes[end] * (x - Knots[end]));
+        }
+
+        int left = 0;
+        while (x >= Knots[left + 1])
+        {
+            left++;
+        }
+
+        double width = Knots[left + 1] - Knots[left];
+        double share = (x - Knots[left]) / width;
+        double rise = values[left + 1] - values[left];
+        double bend = double.Lerp((width * slopes[left]) - rise, rise - (width * slopes[left + 1]), share);
+        return values[left] + (share * (rise + ((1 - share) * bend)));
     }
 
     private double[] Reflected(double[] values)
