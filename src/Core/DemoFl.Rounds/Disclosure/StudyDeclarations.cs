@@ -28,8 +28,8 @@ internal static class StudyDeclarations
     private const string Flow = "with a filter, the numbers of persons in all and of those whom its conditions remove";
 
     private const string OfImputation =
-        "with imputations, these sums for each, and the moments, counts and cross products of the rows that have each column, "
-        + "of which it stores only the moments and the imputation models' coefficients";
+        "with imputations, these sums for each and for the imputation models, and the counts, cross products and means of the sites' "
+        + "quantiles of the rows that have each column, of which it stores only the quantiles, the moments and the coefficients";
 
     private const string SiteTests = "sums of squares that test whether sites differ";
 

@@ -31,9 +31,6 @@ internal sealed class QueryLog(OwnerTableSource source, OwnerBook? transient = n
 
     public EdgeLog Edges => new(source);
 
-    /// <summary>Null for a dataset without a disclosure log.</summary>
-    public ImputationLog? Imputations => source.KeepsBook ? new(source.Book) : null;
-
     public CountNoise Noise => new(Book.Key);
 
     /// <summary>The answer to a dry run. It carries the log's head, so that a rollback is also found before anybody answers.</summary>

@@ -12,6 +12,9 @@ namespace DemoFl.Analytics.Migration;
 /// </summary>
 internal static class StudyMigration
 {
+    /// <summary>The revision of release 9. Its rounds are today's, apart from those of an imputation.</summary>
+    private const int Release9 = 6;
+
     /// <exception cref="InvalidDataException">The question has begun with rounds that cannot be continued.</exception>
     /// <exception cref="JsonException">The content is not a question's state.</exception>
     public static StudyState Open(ReadOnlyMemory<byte> content)
@@ -35,6 +38,7 @@ internal static class StudyMigration
             { Format: StudyState.Current, Revision: StudyState.CurrentRevision } => stored,
             { Format: > StudyState.Current } or { Revision: > StudyState.CurrentRevision } => throw StudyState.Invalid(),
             { Format: FirstStates.Format, Sums: [] } => StudyState.Of(stored.Question),
+            { Format: StudyState.Current, Revision: Release9, Question.Imputations: null } => converted,
             { Format: StudyState.Current, Revision: Release8Sums.Revision } => Release8Sums.Convert(converted) ?? throw CannotResume(),
             _ => throw CannotResume(),
         };
@@ -55,6 +59,12 @@ internal static class StudyMigration
         if (stored.Revision > StudyState.CurrentRevision)
         {
             throw StudyState.Invalid();
+        }
+
+        var begun = stored.Plan.Questions.Take(stored.Finished.Length + Math.Sign(stored.Sums.Length));
+        if (stored.Revision == Release9 && begun.All(question => question.Keys.Imputations is null))
+        {
+            return stored with { Revision = StudyState.CurrentRevision };
         }
 
         if (stored.Revision == Release8Sums.Revision && Release8Sums.Convert(stored) is { } converted)

@@ -148,7 +148,7 @@ internal sealed class PlanEvaluation
                 return null;
             }
 
-            if (replay.Study.Analysis.Imputation?.Columns.Any(column => Array.TrueForAll(rows[column], double.IsNaN)) == true)
+            if (replay.Study.Analysis.Imputation?.Columns.Any(column => Array.TrueForAll(rows[column.Values], double.IsNaN)) == true)
             {
                 // The other sites are meant to have that column.
                 return null;

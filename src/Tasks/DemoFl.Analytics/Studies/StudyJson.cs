@@ -20,7 +20,6 @@ namespace DemoFl.Analytics.Studies;
 [JsonSerializable(typeof(QuestionWeights))]
 [JsonSerializable(typeof(AnsweredStep))]
 [JsonSerializable(typeof(LoggedEdges))]
-[JsonSerializable(typeof(KeptChain))]
 [JsonSerializable(typeof(ReadingPins))]
 [JsonSerializable(typeof(PersonFile))]
 internal sealed partial class StudyJson : JsonSerializerContext;

@@ -170,7 +170,6 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             log.Steps.Enter(order, entry, study);
             log.Edges.Enter(order, entry, study, log);
             rows.LoggedEdges = () => log.Edges.EdgesFor(entry, study);
-            rows.ImputationLog = log.Imputations;
             _release.NotePooled(order);
             _summed = (question, selection.Digest);
         }

@@ -130,9 +130,6 @@ internal sealed class StudyRows
     /// <summary>Reads the times at which the site's earlier curves have had steps.</summary>
     public Func<double[]> LoggedEdges { get; set; } = () => [];
 
-    /// <summary>Has the site's earlier imputations; null if it keeps none.</summary>
-    public ImputationLog? ImputationLog { get; set; }
-
     private RowExpression? Unit { get; init; }
 
     public double[] this[RowExpression variable]

@@ -20,7 +20,7 @@ public sealed class ImputationTests : InMemoryFolderTests
     [InlineData("regression | formula=visits ~ arm + stage + strata(site) | family=negative-binomial")]
     [InlineData("regression | formula=days ~ arm + sqrt(marker) + (1|gap) | complete=gap")]
     [InlineData("regression | formula=died ~ arm | propensity=arm ~ age + log(marker)")]
-    [InlineData($"{Cox} | at=arm | times=365 | competing=other")]
+    [InlineData($"{Cox} | at=arm | times=365")]
     [InlineData("cox | formula=Surv(entry, days, died) ~ tt(arm) + cut(marker, c(-Inf, 20, Inf)) | periods=365")]
     public async Task Ask_AnyModel_UsesAllRowsAndPoolsItsFits(string question)
     {
@@ -47,21 +47,40 @@ public sealed class ImputationTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Ask_ALaterQuestionWithTheSameColumns_HasTheSameImputationsWithoutTheirRounds()
+    public async Task Ask_TheSameQuestionAgain_HasTheSameImputations()
     {
-        const string Crude = $"cox | formula=Surv(days, died) ~ log(marker) | impute=stage, arm | {Keys}";
         var sites = PaperTable.SitesIn(Folder);
-        await sites.AskAsync($"{Cox} | {Keys}");
-        int first = sites.Seen.Count;
 
-        var later = await sites.AskAsync(Crude);
-        int second = sites.Seen.Count;
-        File.Delete(ImputationLog.PathOf(sites.SourceOf(1).Book));
-        var repeated = await sites.AskAsync(Crude);
+        var first = await sites.AskAsync($"{Cox} | {Keys}");
+        var again = await sites.AskAsync($"{Cox} | {Keys}");
 
-        Assert.InRange(first - second, 2 * ChainRounds.Cycles, first);
-        Assert.InRange(sites.Seen.Count - second, 2 * ChainRounds.Cycles, first);
-        Assert.Equal(repeated.Column("coefficients", "coefficient"), later.Column("coefficients", "coefficient"));
+        Assert.Equal(first.Column("coefficients", "coefficient"), again.Column("coefficients", "coefficient"));
+    }
+
+    /// <summary>With three imputations, the interval of t is wider than that of the normal distribution.</summary>
+    [Fact]
+    public async Task Ask_RisksOfAnImputedColumn_HaveTheIntervalsOfT()
+    {
+        var result = await PaperTable.SitesIn(Folder).AskAsync($"{Cox} | at=marker = c(10, 60) | times=365 | {Keys}");
+
+        double margin = result.Column("risk-differences", "high")[0] - result.Column("risk-differences", "difference")[0];
+        Assert.InRange(margin / result.Column("risk-differences", "std. error")[0], 1.965, 4.31);
+    }
+
+    /// <summary>Release 9 stored the same state for a question without imputations.</summary>
+    [Fact]
+    public async Task Resume_AQuestionOfRelease9_ContinuesUnlessItImputes()
+    {
+        const string Plain = $"{Cox} | level=audited";
+        var sites = PaperTable.SitesIn(Folder);
+        sites.KeepsBooks = false;
+        string expected = (await sites.AskAsync(Plain)).ToText();
+        var stored = StudyState.In(sites.Seen[^1].State.Content) with { Revision = 6 };
+        var imputing = stored with { Question = stored.Question with { Imputations = 3 } };
+
+        Assert.Equal(expected, (await sites.AskAsync(Plain, stored: stored.ToState())).ToText());
+        var error = Assert.Throws<InvalidDataException>(() => StudyState.In(imputing.ToState().Content));
+        Assert.Contains("job retry", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -132,9 +151,14 @@ public sealed class ImputationTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData($"cox | formula=Surv(days, died) ~ cut(marker, c(0, 20, Inf)) | {Keys}", "undefined in some rows after imputation")]
-    [InlineData($"cox | formula=Surv(days, died) ~ marker | impute=log(visits) | {Keys}", "add a constant")]
-    [InlineData($"{Cox} | where=age > 77 | {Keys}", "too few for a model")]
+    [InlineData($"cox | formula=Surv(days, died) ~ cut(marker, c(5, 20, Inf)) | {Keys}", "undefined in some rows that have its columns")]
+    [InlineData($"cox | formula=Surv(days, died) ~ marker | impute=log(visits) | {Keys}", "undefined in some rows")]
+    [InlineData($"cox | formula=Surv(days, died) ~ log(gap) | {Keys}", "add a constant")]
+    [InlineData($"{Cox} | competing=other | {Keys}", "complete cases")]
+    [InlineData($"{Cox} | weights=age | {Keys}", "complete cases")]
+    [InlineData($"{Cox} + cluster(age) | {Keys}", "complete cases")]
+    [InlineData($"regression | formula=died ~ marker + strata(arm) + cluster(age) | {Keys}", "complete cases")]
+    [InlineData($"cox | formula=Surv(days, died) ~ marker | impute=age, entry, visits, arm, gap | where=age > 75 | {Keys}", "too few for a model")]
     [InlineData($"{Cox} + is.na(marker) | {Keys}", "name it in complete")]
     [InlineData($"{Cox} | impute=age | level=audited", "impute needs imputations")]
     [InlineData($"{Cox} | imputations=1 | level=audited", "from 2 to 100")]

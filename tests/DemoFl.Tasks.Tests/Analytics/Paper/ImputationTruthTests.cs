@@ -2,66 +2,63 @@ using System.Globalization;
 using DemoFl.Analytics.Studies;
 using DemoFl.Analytics.Tests.Studies;
 using DemoFl.Analytics.Tests.Truth;
-using MathNet.Numerics.Distributions;
+using DemoFl.Reporting;
 using MathNet.Numerics.LinearAlgebra;
 using MathNet.Numerics.Statistics;
 
 namespace DemoFl.Analytics.Tests.Paper;
 
-/// <summary>Imputed models beside their known truth, and beside mice. <c>scripts/differential imputation</c> draws 500 studies.</summary>
+/// <summary>Imputed models beside their known truth. <c>scripts/differential imputation</c> draws 300 studies.</summary>
 [Slow]
 public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFolderTests
 {
-    private const string Schema = """
+    private const string BreastSchema = """
         {"fields": [
-          {"name": "x", "type": "number"}, {"name": "b", "type": "boolean"}, {"name": "g", "type": "string", "categories": ["p", "q", "r"]},
-          {"name": "z", "type": "number"}, {"name": "y", "type": "number"}, {"name": "time", "type": "number"},
-          {"name": "died", "type": "boolean"}]}
+          {"name": "dtime", "type": "integer"}, {"name": "death", "type": "boolean"}, {"name": "age", "type": "integer"},
+          {"name": "hormon", "type": "boolean"}, {"name": "size", "type": "string", "categories": ["<=20", "20-50", ">50"]},
+          {"name": "nodes", "type": "integer"}, {"name": "pgr", "type": "integer"}]}
         """;
 
-    private const string LiverSchema = """
-        {"fields": [
-          {"name": "time", "type": "integer"}, {"name": "dead", "type": "boolean"}, {"name": "age", "type": "number"},
-          {"name": "bili", "type": "number"}, {"name": "chol", "type": "integer"}, {"name": "copper", "type": "integer"},
-          {"name": "ascites", "type": "boolean"}, {"name": "stage", "type": "integer", "constraints": {"minimum": 1, "maximum": 4}}]}
-        """;
+    public static bool HasDraws => Cohorts.Draws is not null;
 
-    /// <summary>The coefficients of x, b, the two categories of g, and z.</summary>
-    private static readonly double[] Truth = [0.3, 0.4, -0.3, 0.3, 0.2];
+    public static TheoryData<string> Scenarios => [.. ImputationScenarios.All.Keys];
 
-    /// <summary>
-    /// Values are missing by the outcome, so complete cases are biased, and the third site lacks x. The bias is within three standard
-    /// errors of the simulation. Coverage has the stated bounds only with enough studies.
-    /// </summary>
+    /// <summary>One large study shows a bias of about a tenth.</summary>
     [Theory]
-    [InlineData("glm", "y")]
-    [InlineData("cox", "Surv(time, died)")]
-    public void Impute_ValuesMissingAtRandom_HasNoBiasAndTheStatedCoverage(string task, string outcome)
+    [MemberData(nameof(Scenarios))]
+    public void Impute_ALargeStudy_FindsTheTruth(string name)
     {
-        int studies = Cohorts.Draws ?? 12;
-        var question = new StudyQuestion(task, Schema, IsStrict: false, MinRows: 10)
-        {
-            Formula = $"{outcome} ~ x + b + g + z + strata(site)",
-            Imputations = Cohorts.Draws is null ? 5 : 10,
-        };
+        var scenario = ImputationScenarios.All[name];
 
-        var results = Enumerable.Range(TestSeeds.First, studies).Select(seed => StudyEngine.Run(question, Draw(seed, task == "cox")));
-        var tables = results.Select(replay => replay.Result ?? throw new InvalidOperationException(replay.Refusal)).ToArray();
+        var result = Run(scenario, imputations: 3, TestSeeds.First, rows: 6_000);
+
+        foreach (var (term, truth) in scenario.Truth)
+        {
+            var estimate = EstimateOf(result, term);
+            Assert.InRange(estimate.Value, truth - (4 * estimate.Error), truth + (4 * estimate.Error));
+        }
+    }
+
+    /// <summary>The bias is within three standard errors of the simulation, and the 95 % intervals cover 92 to 98 %.</summary>
+    [Theory(SkipUnless = nameof(HasDraws), Skip = "scripts/differential imputation runs this.")]
+    [MemberData(nameof(Scenarios))]
+    public void Impute_ManyStudies_HasNoBiasAndTheStatedCoverage(string name)
+    {
+        var scenario = ImputationScenarios.All[name];
+        var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
+
+        TaskResult[] results = [.. seeds.Select(seed => Run(scenario, imputations: 5, seed, rows: 1_000))];
 
         List<string> failures = [];
-        foreach (var (term, truth) in Truth.Index())
+        foreach (var (term, truth) in scenario.Truth)
         {
-            var (mean, deviation) = tables.Select(result => result.Column("coefficients", "coefficient")[term]).MeanStandardDeviation();
-            double error = deviation / Math.Sqrt(studies);
-            var misses = tables.Where(result =>
-                truth < result.Column("coefficients", "low")[term] || truth > result.Column("coefficients", "high")[term]
-            );
-            double coverage = 1 - ((double)misses.Count() / studies);
-            string line =
-                $"{task}, term {term + 1}: bias {mean - truth:0.0000}, simulation error {error:0.0000}, coverage {coverage:0.000}";
+            var estimates = Array.ConvertAll(results, result => EstimateOf(result, term));
+            var (mean, deviation) = estimates.Select(estimate => estimate.Value).MeanStandardDeviation();
+            double error = deviation / Math.Sqrt(results.Length);
+            double coverage = estimates.Average(estimate => estimate.Low <= truth && truth <= estimate.High ? 1.0 : 0);
+            string line = $"{name}, {term}: {mean:0.000} for {truth}, simulation error {error:0.0000}, coverage {coverage:0.000}";
             output.WriteLine(line);
-            bool covers = studies >= 500 ? coverage is >= 0.93 and <= 0.97 : coverage >= 0.7;
-            failures.AddRange(Math.Abs(mean - truth) <= 3 * error && covers ? [] : [line]);
+            failures.AddRange(Math.Abs(mean - truth) <= 3 * error && coverage is >= 0.92 and <= 0.98 ? [] : [line]);
         }
 
         Assert.Empty(failures);
@@ -71,43 +68,60 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     [Fact]
     public void Impute_ACovariateThatTheOutcomeReads_PredictsTheOthers()
     {
-        var random = new Random(1);
-        var question = new StudyQuestion("glm", Schema, IsStrict: false, MinRows: 10) { Formula = "I(y - z) ~ x + z", Imputations = 5 };
-        double[][][] sites = [.. Enumerable.Range(0, 3).Select(_ => Enumerable.Range(0, 300).Select(RowAt).ToArray())];
-
-        var result = StudyEngine.Run(question, sites).Result!;
-
-        Assert.InRange(result.Column("coefficients", "coefficient")[1], 2.7, 3.3);
-
-        double[] RowAt(int row)
+        var scenario = new ImputationScenario("I(y - z) ~ x + z", [], chance =>
         {
-            double z = Normal.Sample(random, 0, 12);
-            double x = Normal.Sample(random, z / 6, 1);
-            double y = Normal.Sample(random, (3 * x) + (0.2 * z), 1);
-            return [row % 2 == 0 ? double.NaN : x, 0, 0, z, y, 1, 0];
-        }
+            double z = chance.Normal(0, 12);
+            double x = chance.Normal(z / 6);
+            return [new(chance.Lost(x, signal: 0.5), z, chance.Normal((3 * x) + (0.2 * z)))];
+        });
+
+        Assert.InRange(EstimateOf(Run(scenario, imputations: 5, seed: 1, rows: 900), "x").Value, 2.7, 3.3);
     }
 
-    [RPackagesFact("survival", "mice")]
-    public async Task Impute_ARealTable_AgreesWithMice()
+    /// <summary>A user of mice lists the outcome among the predictors.</summary>
+    [Fact]
+    public void Impute_TheOutcomeListedAsAuxiliary_ChangesNothing()
     {
-        const int Imputations = 20;
-        string printed = await Cohorts.RunRAsync("imputed.R", Folder["pbc.csv"], $"{Imputations}");
-        var sites = Cohorts.SitesOf(Folder, await File.ReadAllLinesAsync(Folder["pbc.csv"]), LiverSchema);
-        const string Terms = "age + log(bili) + log(chol) + log(copper) + ascites + factor(stage)";
+        var plain = ImputationScenarios.All["Cox, with an interaction"];
+        var listing = plain with { Keys = question => question with { Impute = "time, died" } };
 
-        var result = await sites.AskAsync($"cox | formula=Surv(time, dead) ~ {Terms} | imputations={Imputations} | level=audited");
+        Assert.Equal(EstimateOf(Run(plain, 2, seed: 1, rows: 600), "x"), EstimateOf(Run(listing, 2, seed: 1, rows: 600), "x"));
+    }
+
+    [Fact]
+    public void Impute_AColumnThatHardlyAnyRowHas_IsRefusedForNotConverging()
+    {
+        var scenario = new ImputationScenario("died ~ x", [], chance =>
+        {
+            double x = chance.Normal();
+            return [new(chance.Lost(x, signal: 5.2), 0, 0) { Died = chance.Odds(x / 2) }];
+        });
+
+        var replay = StudyEngine.Run(scenario.QuestionOf(imputations: 3), scenario.SitesOf(seed: 1, rows: 6_000));
+
+        Assert.Contains("have not converged", replay.Refusal, StringComparison.Ordinal);
+    }
+
+    /// <summary>Values are deleted from a real table, so its whole fit is the truth. The count of nodes is skewed, and often zero.</summary>
+    [RPackagesFact("survival")]
+    public async Task Impute_ARealTableWithDeletedValues_FindsTheFitOfTheWholeTable()
+    {
+        const string Terms = "age + hormon + size + log(nodes + 1) + pgr";
+        string printed = await Cohorts.RunRAsync("deleted.R", Folder["rotterdam.csv"], Terms);
+        var sites = Cohorts.SitesOf(Folder, await File.ReadAllLinesAsync(Folder["rotterdam.csv"]), BreastSchema);
+
+        var result = await sites.AskAsync($"cox | formula=Surv(dtime, death) ~ {Terms} | imputations=10 | level=audited");
 
         string[] lines = printed.Trim().Split('\n');
         Assert.Equal(lines.Length, result.Column("coefficients", "coefficient").Length);
         foreach (var (term, line) in lines.Index())
         {
-            double[] ofMice = [.. line.Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture))];
-            double distance = (result.Column("coefficients", "coefficient")[term] - ofMice[0]) / Math.Sqrt(ofMice[2]);
-            double ratio = result.Column("coefficients", "std. error")[term] / Math.Sqrt(ofMice[1]);
-            output.WriteLine($"Term {term + 1}: {distance:0.00} deviations between imputations apart, with {ratio:0.00} of the error.");
-            Assert.InRange(distance, -1, 1);
-            Assert.InRange(ratio, 0.85, 1.15);
+            double[] whole = [.. line.Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture))];
+            double error = result.Column("coefficients", "std. error")[term];
+            double distance = (result.Column("coefficients", "coefficient")[term] - whole[0]) / error;
+            output.WriteLine($"Term {term + 1}: {distance:0.00} standard errors from the whole fit, with {error / whole[1]:0.00} of its error.");
+            Assert.InRange(distance, -1.5, 1.5);
+            Assert.InRange(error / whole[1], 1, 1.8);
         }
     }
 
@@ -134,28 +148,41 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         Assert.Equal(0.730400950774, pool.MissingInformationOf(0), 1e-9);
     }
 
-    private static double[][][] Draw(int seed, bool isSurvival)
+    /// <summary>The expected values are those of <c>mice::pool.scalar(Q, U, n = 202, k = 2)</c> and <c>pt</c>.</summary>
+    [Fact]
+    public void Pool_RiskDifferences_TakesTheTDistribution()
     {
-        var random = new Random(seed);
-        return [.. Enumerable.Range(0, 3).Select(site => Enumerable.Range(0, 200 + (50 * site)).Select(_ => RowAt(site)).ToArray())];
+        RiskEstimate[] fits = [new(0.10, 0.02), new(0.05, 0.02), new(0.08, 0.03)];
 
-        double[] RowAt(int site)
-        {
-            double z = Normal.Sample(random, 0, 1);
-            double x = Normal.Sample(random, (0.5 * z) + (0.4 * site), 1);
-            double b = Happens((0.5 * z) - (0.3 * site)) ? 1 : 0;
-            int g = Categorical.Sample(random, [1, Math.Exp(0.4 * z), Math.Exp(-0.3 * z)]);
-            double effect = (Truth[0] * x) + (Truth[1] * b) + (g == 0 ? 0 : Truth[1 + g]) + (Truth[4] * z) - (0.3 * site);
-            double y = Normal.Sample(random, effect, 1);
-            double death = Exponential.Sample(random, Math.Exp(effect) / 2);
-            double censoring = Exponential.Sample(random, 0.6);
-            double died = death < censoring ? 1 : 0;
-            double odds = (isSurvival ? died - 0.5 : 0.6 * y) + (0.4 * z) - 1.5;
-            return [site == 2 ? double.NaN : Lost(x), Lost(b), Lost(g), z, y, Math.Min(death, censoring), died];
+        var pooled = RubinPool.Of(fits, completeFreedom: 200);
 
-            double Lost(double value) => Happens(odds) ? double.NaN : value;
-        }
+        Assert.Equal(5.218356141451, pooled.Freedom, 1e-8);
+        Assert.Equal(0.09439122072074, pooled.Distribution.Tails(pooled.Value / pooled.Error), 1e-9);
+    }
 
-        bool Happens(double logOdds) => random.NextDouble() < 1 / (1 + Math.Exp(-logOdds));
+    /// <summary>The expected values are those of <c>mitml::testConstraints(qhat = Q, uhat = U, df.com = 50)</c>, which D1 calls.</summary>
+    [Fact]
+    public void TestsOf_TwoCoefficients_HasReitersDegreesOfFreedom()
+    {
+        double[][] estimates = [.. ((double[])[1.2, 0.3, 1.5, 0.1, 0.9, 0.6, 1.4, 0.2, 1.1, 0.5]).Chunk(2)];
+        var covariance = CreateMatrix.Dense(2, 2, [0.2, 0.05, 0.05, 0.3]);
+
+        object?[] test = new RubinPool(estimates, Enumerable.Repeat(covariance, 5), 50).TestsOf([("both", [0, 1])]).Rows[0];
+
+        Assert.Equal(2.823157061936, (double)test[1]!, 1e-9);
+        Assert.Equal(21.41987384996, (double)test[3]!, 1e-8);
+        Assert.Equal(0.08161337333903, (double)test[4]!, 1e-9);
+    }
+
+    private static TaskResult Run(ImputationScenario scenario, int imputations, int seed, int rows)
+    {
+        var replay = StudyEngine.Run(scenario.QuestionOf(imputations), scenario.SitesOf(seed, rows));
+        return replay.Result ?? throw new InvalidOperationException($"Seed {seed} is refused: {replay.Refusal}");
+    }
+
+    private static Coefficient EstimateOf(TaskResult result, string term)
+    {
+        double[] cells = [.. result.Tables[0].Rows.Single(row => term.Equals(row[0]))[1..7].Cast<double>()];
+        return new Coefficient(term, cells[0], cells[1], cells[2], cells[3], cells[4], cells[5]);
     }
 }

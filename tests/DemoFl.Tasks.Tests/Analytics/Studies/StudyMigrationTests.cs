@@ -164,6 +164,21 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Open_APlanOfRelease9_BeginsAgainOnlyIfItHasImputed(int imputing, bool beginsAgain)
+    {
+        var plain = new StudyQuestion(GlmAnalysis.Name, "{}", IsStrict: false, MinRows: 10);
+        var questions = Enumerable.Range(0, 2).Select(i => PlannedQuestion.Of($"q{i}", [], plain with { Imputations = i == imputing ? 5 : null }));
+        var plan = new PlannedSites(Folder).PlanOf(Plan) with { Questions = [.. questions] };
+        var stored = PlanState.Of(plan) with { Revision = 6, Parties = ["a"], Finished = [new([])] };
+
+        var opened = PlanState.In(stored.ToState().Content);
+
+        Assert.Equal(beginsAgain ? 0 : 1, opened.Finished.Length);
+    }
+
+    [Theory]
     [InlineData("Support")]
     [InlineData("Unsupported")]
     public void Find_AChangeOfSitesInAStageOfRelease8_ContinuesWithTheNewcomers(string stage)

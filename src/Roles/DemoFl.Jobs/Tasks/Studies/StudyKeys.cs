@@ -108,7 +108,7 @@ internal static class StudyKeys
     public static readonly JobSetting<string> Impute = QueryKey.Expression(
         "impute",
         "COLUMN[,COLUMN...]",
-        "further columns of the imputation models; log(x) imputes x on that scale",
+        "further columns that help to impute, such as the reason why a value is missing",
         ','
     );
 

@@ -82,7 +82,7 @@ internal sealed class FailureFindings
         }
 
         var listed = analysis.Question.Impute is { } list ? analysis.ListOf(list) : [];
-        int[] imputed = [.. imputation.Columns.SelectMany(column => column.Fields)];
+        int[] imputed = [.. imputation.Columns.Select(column => column.Field)];
         var derived = analysis.Scope.Derived.Where(variable => variable.Fields.Overlaps(imputed));
         var variables = imputation.Imputed.Concat(listed).Concat(derived);
         return variables.Where(variable => variable.Column is null).Select(ValueRule.Defined);

@@ -29,7 +29,6 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         OwnerBook.WeightsPathOf,
         StepLog.PathOf,
         EdgeLog.PathOf,
-        ImputationLog.PathOf,
         LoggedFit.PathOf,
         TrainedRows.PathOf,
     ];

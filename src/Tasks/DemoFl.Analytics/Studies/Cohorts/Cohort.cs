@@ -39,7 +39,7 @@ internal sealed class Cohort
 
         var ofVariables = Required
             .Concat(analysis.Variables)
-            .Concat(analysis.Imputation?.Columns ?? [])
+            .Concat(analysis.Imputation?.Predictors ?? [])
             .SelectMany(variable => variable.Fields);
         Fields = [.. ofVariables.Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)

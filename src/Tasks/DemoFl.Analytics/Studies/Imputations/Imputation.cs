@@ -3,8 +3,8 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// Multiple imputation by chained equations (van Buuren, Flexible Imputation of Missing Data, 4.5), as a question states it. Its inputs are
-/// in an order of their own, so that questions with the same columns and outcome have the same imputations.
+/// Multiple imputation that is compatible with the analysis model (Bartlett, Seaman, White and Carpenter, Statistical Methods in Medical
+/// Research 24, 2015), as a question states it.
 /// </summary>
 internal sealed class Imputation
 {
@@ -27,27 +27,38 @@ internal sealed class Imputation
     private Imputation(ModelAnalysis model, int count)
     {
         var question = model.Question;
+        var propensity = model.Propensity?.Model;
+        Model = model;
         Count = count;
-        Imputed = [.. model.Formula.Variables, .. model.Propensity?.Model.Formula.Variables ?? []];
+        Imputed = [.. model.Formula.Variables, .. propensity?.Formula.Variables ?? []];
         string?[] texts = [question.Impute, question.Formula, question.Derive, question.Propensity];
         Syntax[] uses = [.. texts.OfType<string>().SelectMany(ExpressionParser.ItemsOrNone).SelectMany(item => item.Descendants)];
-        RowExpression[] covariates = [.. Imputed, .. question.Impute is { } list ? model.ListOf(list) : []];
+        RowExpression[] listed = [.. AuxiliaryOf(model)];
+        RowExpression[] covariates = [.. Imputed, .. listed];
         var filled = ReadingBlanks(covariates, uses, model.Scope);
 
         // An imputed value must change no outcome, stratum or weight, and no blank to which the question has given a meaning.
-        var treatments = model.Propensity?.Model.Events ?? [];
+        var treatments = propensity?.Events ?? [];
         var complete = model.Variables.Except(model.Formula.Variables).Concat(treatments).Concat(filled);
         var fixedFields = complete.SelectMany(variable => variable.Fields).ToHashSet();
         var fields = covariates.Except(filled).SelectMany(variable => variable.Fields).Distinct().Order();
-        var byFixing = fields.ToLookup(fixedFields.Contains, field => model.Scope.Bind(model.Schema.Fields[field].Name));
-        Columns = [.. byFixing[false]];
+        RowExpression[] columns = [.. fields.Select(field => model.Scope.Bind(model.Schema.Fields[field].Name))];
+        var imputable = columns.Where(column => !fixedFields.Overlaps(column.Fields));
+        Columns = [.. imputable.Select(column => ImputableColumn.Of(model.Scope, column, uses))];
 
-        var ofFixed = byFixing[true].Select(column => InputOf(column).OnlyPredicting()).Concat(filled.Select(ImputationInput.Of));
-        var others = OutcomeOf(model).Concat(DesignOf(model)).Concat(ofFixed).DistinctBy(input => input.Key);
-        Inputs = [.. Columns.Select(InputOf), .. others.OrderBy(input => input.Key, StringComparer.Ordinal)];
+        RowExpression[] own = [.. ColumnsOf(model.Formula)];
+        var ofPropensity = propensity is null ? [] : ColumnsOf(propensity.Formula).Concat(treatments);
+        Auxiliary = [.. ofPropensity.Concat(listed).ExceptBy(own.Select(KeyOf), KeyOf)];
 
-        ImputationInput InputOf(RowExpression column) => ImputationInput.OfColumn(model.Scope, column, uses);
+        // A column that only a term of several columns reads, such as the height in a body mass index, predicts by itself too.
+        var alone = columns.Where(column => !Array.Exists(covariates, variable => variable.Fields.SetEquals(column.Fields)));
+        RowExpression?[] design = [.. model.Formula.Offsets, .. model.RowFactors, .. model.Strata?.Factors ?? [], model.Survival?.Start];
+        var predictors = own.Concat(Auxiliary).Concat(alone).Concat(design.OfType<RowExpression>());
+        Predictors = [.. predictors.DistinctBy(KeyOf).OrderBy(KeyOf, StringComparer.Ordinal)];
     }
+
+    /// <summary>The analysis model.</summary>
+    public ModelAnalysis Model { get; }
 
     /// <summary>The number of imputations.</summary>
     public int Count { get; }
@@ -56,23 +67,36 @@ internal sealed class Imputation
     public RowExpression[] Imputed { get; }
 
     /// <summary>The schema's columns that are imputed where they lack values.</summary>
-    public RowExpression[] Columns { get; }
+    public ImputableColumn[] Columns { get; }
 
-    /// <summary>One for each of <see cref="Columns"/>, and then the outcome, the design and the covariates that stay.</summary>
-    public ImputationInput[] Inputs { get; }
+    /// <summary>The variables from which the models of the columns choose.</summary>
+    public RowExpression[] Predictors { get; }
 
-    /// <summary>Equal for questions that impute alike.</summary>
-    public string Key => $"{Count}\n{string.Join('\n', Inputs.Select(input => input.Key))}";
+    /// <summary>The variables that the outcome's model has beyond the formula: those of a propensity model and of the key impute.</summary>
+    public RowExpression[] Auxiliary { get; }
 
-    /// <summary>A bound on the values of a round of the chain.</summary>
+    /// <summary>Equal for questions that impute the same columns from the same variables.</summary>
+    public string Key
+    {
+        get
+        {
+            var variables = Predictors.Concat(Model.Variables).Select(KeyOf).Distinct().Order(StringComparer.Ordinal);
+            return $"{Count}\n{string.Join('\n', variables)}";
+        }
+    }
+
+    /// <summary>A bound on the values of all rounds of a cycle.</summary>
     public long MaxValues
     {
         get
         {
-            long predictors = 1 + Inputs.Sum(input => (long)Math.Max(1, input.Levels));
-            long equations = Inputs.Max(input => Math.Max(1, input.Levels - 1));
-            int width = (int)Math.Min(predictors * equations, 1_000);
-            return Math.Max(1 + ((long)Count * LikelihoodSums.LengthOf(width)), predictors * Inputs.Length);
+            long features = 1 + Predictors.Sum(predictor => (long)Math.Max(1, predictor.Levels.Length));
+            long ofOutcome = Model.MaxValues + ValuesOf(features + Math.Min(DesignMatrix.MaxColumns, Model.MaxValues));
+            long ofColumns = Columns.Sum(column => ValuesOf(features * Math.Max(1, column.Categories.Length)));
+            return Count * (ofOutcome + ofColumns);
+
+            static long ValuesOf(long coefficients) =>
+                LikelihoodSums.LengthOf((int)Math.Min(1_000, coefficients + (2 * NumberScale.MaxSegments)));
         }
     }
 
@@ -85,17 +109,38 @@ internal sealed class Imputation
             { Imputations: null } => null,
             { Imputations: < 2 or > MaxCount } => throw new ExpressionException("imputations", $"their number is from 2 to {MaxCount}"),
             { IsStrict: true } => throw new ExpressionException("imputations", "they need a project, a plan, or level audited"),
+            { Weights: { } weights } => throw new ExpressionException(weights, RefusalOf("a model with weights")),
+            { Competing: { } causes } => throw new ExpressionException(causes, RefusalOf("a Fine-Gray model")),
             { Imputations: { } count } => new Imputation(model, count),
         };
 
-    /// <summary>A column's model sums the rows that have it. Its other sums are seen only by the server.</summary>
+    /// <summary>The refusal of a kind of model whose imputation is not known to find the truth.</summary>
+    public static string RefusalOf(string kind) =>
+        $"imputation can bias {kind}, so it is not offered; leave imputations out to use the complete cases";
+
+    /// <summary>A column's model first sums the rows that have it. The other sums of the chain are seen only by the server.</summary>
     public IEnumerable<Products> WeightsOf(Analysis analysis)
     {
-        RowExpression[] all = [.. analysis.Variables, .. Columns];
-        var further = Columns.Where(column => !Array.Exists(Imputed, variable => variable.Fields.Overlaps(column.Fields)));
-        var ofModels = Columns.Select(column => new Products([], all) { Complete = [column] });
+        var columns = Array.ConvertAll(Columns, column => column.Values);
+        RowExpression[] all = [.. analysis.Variables, .. columns];
+        var further = columns.Where(column => !Array.Exists(Imputed, variable => variable.Fields.Overlaps(column.Fields)));
+        var ofModels = columns.Select(column => new Products([], all) { Complete = [column] });
         return ofModels.Append(new Products([.. further.Chunk(1)], all));
     }
+
+    private static string KeyOf(RowExpression variable) => variable.Key;
+
+    /// <summary>The variables of the key impute that read a further column. One of the outcome would predict itself.</summary>
+    private static IEnumerable<RowExpression> AuxiliaryOf(ModelAnalysis model)
+    {
+        var known = model.Variables.SelectMany(variable => variable.Fields).ToHashSet();
+        var listed = model.Question.Impute is { } list ? model.ListOf(list) : [];
+        return listed.Where(variable => !known.IsSupersetOf(variable.Fields));
+    }
+
+    /// <summary>A formula's variables, with the columns of its splines.</summary>
+    private static IEnumerable<RowExpression> ColumnsOf(ModelFormula formula) =>
+        formula.Variables.SelectMany(variable => formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns : [variable]);
 
     /// <summary>The variables that give blanks a meaning, as <c>coalesce(packs, 0)</c> does. A key spells out derived columns.</summary>
     private static RowExpression[] ReadingBlanks(RowExpression[] variables, Syntax[] uses, ExpressionScope scope)
@@ -103,23 +148,5 @@ internal sealed class Imputation
         var calls = uses.Where(use => use.Kind == SyntaxKind.Call && BlankReaders.Contains(use.Value));
         string[] keys = [.. calls.Select(call => scope.Bind(call).Key)];
         return Array.FindAll(variables, variable => keys.Any(key => variable.Key.Contains(key, StringComparison.Ordinal)));
-    }
-
-    private static IEnumerable<ImputationInput> OutcomeOf(ModelAnalysis model)
-    {
-        if (model.Survival is not { } times)
-        {
-            return [BinaryOutcome.IsOne(model.Outcome) ? ImputationInput.OfEvent(model.Outcome) : ImputationInput.Of(model.Outcome)];
-        }
-
-        var hazards = model.Events.Select(cause => ImputationInput.OfHazard(times with { Event = cause }, model.Strata!));
-        return model.Events.Select(ImputationInput.OfEvent).Concat(hazards);
-    }
-
-    /// <summary>Strata, weights and offsets, and the treatment of propensity weights.</summary>
-    private static IEnumerable<ImputationInput> DesignOf(ModelAnalysis model)
-    {
-        var treatments = model.Propensity?.Model.Events.Select(ImputationInput.OfEvent) ?? [];
-        return model.Multipliers.Concat(model.Strata?.Factors ?? []).Select(ImputationInput.Of).Concat(treatments);
     }
 }

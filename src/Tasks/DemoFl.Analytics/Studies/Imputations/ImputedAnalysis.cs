@@ -19,15 +19,16 @@ internal static class ImputedAnalysis
     {
         await study.LoggedWeights.DeclareAsync();
         var design = await ChainDesign.OfAsync(study, imputation);
-        var rowsOf = await new ChainRounds(study, design).RunAsync();
+        var chain = new ChainRounds(study, design);
+        var rowsOf = await chain.RunAsync();
         study.Sums.BeginFit();
         Study[] branches = [.. Enumerable.Range(0, imputation.Count).Select(index => study.Branch(isFirst: index == 0))];
         var all = await SharedRounds.RunAsync(study, branches, rowsOf, runAsync);
-        var pooled = Pool(all, design);
+        var pooled = Pool(all, design, chain.Cycles);
         return pooled with { Study = study.After(pooled.Study) };
     }
 
-    private static StudyFindings Pool(StudyFindings[] all, ChainDesign design)
+    private static StudyFindings Pool(StudyFindings[] all, ChainDesign design, int cycles)
     {
         var models = Array.ConvertAll(all, findings => findings.Fitted!);
         var first = models[0];
@@ -42,16 +43,16 @@ internal static class ImputedAnalysis
         double freedom = Math.Max(1, (long?)all[0].Result.Details["freedom"] ?? ofSurvival);
         var covariances = models.Select(model => CreateMatrix.DenseOfRowArrays(model.Covariance) * model.Dispersion);
         var pool = new RubinPool(Array.ConvertAll(models, model => model.Estimates), covariances, freedom);
-        string method = MethodOf(design);
+        string method = MethodOf(design, cycles);
         var pooled = first with
         {
             Pool = pool,
             Covariance = pool.Covariance,
             Dispersion = 1,
             HasLikelihood = false,
-            Risks = first.Risks is null ? null : RiskEstimates.Pool(Array.ConvertAll(models, model => model.Risks!)),
+            Risks = first.Risks is null ? null : RiskEstimates.Pool(Array.ConvertAll(models, model => model.Risks!), freedom),
             Methods = [method, .. first.Methods, "The fits were pooled by Rubin's rules"],
-            Remarks = [.. first.Remarks, $"{method}.", .. RemarksOn(first, design)],
+            Remarks = [.. first.Remarks, $"{method}."],
         };
         string[] events = study.Analysis.Survival is null
             ? []
@@ -87,27 +88,19 @@ internal static class ImputedAnalysis
         return details;
     }
 
-    private static string MethodOf(ChainDesign design)
+    private static string MethodOf(ChainDesign design, int cycles)
     {
-        string inputs = Prose.List(design.Imputation.Inputs.Select(input => input.Name));
-        return $"Missing values were imputed {design.Imputation.Count} times by {ChainRounds.Cycles} cycles of chained linear and "
-            + $"logistic models over all sites, with a random intercept for each site, from {inputs}";
-    }
-
-    private static IEnumerable<string> RemarksOn(FittedModel model, ChainDesign design)
-    {
-        var formula = model.Formula;
-        var imputed = design.Targets.Select(target => design.Imputation.Columns[target.Input].Fields.Min).ToHashSet();
-        var interactions = formula.Terms.Where(term => term.Length > 1);
-        var interacting = interactions.SelectMany(term => term, (_, index) => formula.Variables[index]);
-        var flexible = formula.Variables.Where(variable =>
-            formula.Splines.ContainsKey(variable.Key) || formula.TimeVarying.Contains(variable.Key)
-        );
-        if (interacting.Concat(flexible).Any(variable => imputed.Overlaps(variable.Fields)))
+        if (design.Columns is [])
         {
-            yield return "The imputation models have only linear main effects, so an imputed column's interactions, splines and effects "
-                + "by period lean towards none.";
+            return "No value had to be imputed";
         }
+
+        var imputation = design.Imputation;
+        string columns = Prose.List(design.Columns.Select(column => column.Source.Name));
+        string auxiliary = imputation.Auxiliary is [] ? "" : $" extended by {Prose.List(imputation.Auxiliary.Select(v => v.Name))}";
+        return $"Missing values of {columns} were imputed {imputation.Count} times by {cycles} cycles of substantive-model-compatible "
+            + $"imputation over all sites, from the analysis model{auxiliary} and a model of each column given the other covariates, "
+            + "with a random intercept for each site";
     }
 
     private static ResultTable InformationOf(RubinPool pool, string[] names)
@@ -118,17 +111,8 @@ internal static class ImputedAnalysis
 
     private static ResultTable ImputedOf(ChainDesign design, long rows)
     {
-        return new ResultTable(
-            "imputed",
-            "Imputed values",
-            ["column", "imputed", "sites with values"],
-            Array.ConvertAll(design.Targets, RowOf)
-        );
-
-        object?[] RowOf(ChainTarget target)
-        {
-            var summary = design.Summaries[target.Input];
-            return [design.Imputation.Columns[target.Input].Name, rows - summary.Rows, summary.Sites];
-        }
+        var columns = design.Columns.OrderBy(column => column.Source.Field);
+        var counts = columns.Select(column => new object?[] { column.Source.Name, rows - column.Rows, column.Sites });
+        return new ResultTable("imputed", "Imputed values", ["column", "imputed", "sites with values"], [.. counts]);
     }
 }

@@ -1,5 +1,4 @@
 using MathNet.Numerics.LinearAlgebra;
-using MathNet.Numerics.Statistics;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -34,17 +33,21 @@ internal sealed class RubinPool
 
     public double[][] Covariance => (_within + _between).ToRowArrays();
 
-    public static RiskEstimate Of(RiskEstimate[] all)
+    private double AdjustedFreedom => (_completeFreedom + 1) / (_completeFreedom + 3) * _completeFreedom;
+
+    public static RiskEstimate Of(RiskEstimate[] all, double completeFreedom)
     {
-        var (mean, between) = all.Select(own => own.Value).MeanVariance();
-        return new RiskEstimate(mean, Math.Sqrt(all.Average(own => own.Error * own.Error) + (FactorFor(all.Length) * between)));
+        var variances = all.Select(own => CreateMatrix.Dense(1, 1, own.Error * own.Error));
+        var pool = new RubinPool([.. all.Select(own => own.Value).Chunk(1)], variances, completeFreedom);
+        double error = Math.Sqrt(pool.Covariance[0][0]);
+        return new RiskEstimate(pool.Estimates[0], error) { Freedom = error > 0 ? pool.FreedomOf(0) : double.PositiveInfinity };
     }
 
     public double FreedomOf(int coefficient)
     {
         double share = Math.Max(LeastShare, MissingShareOf(coefficient));
         double ofImputations = (_count - 1) / (share * share);
-        double ofObserved = (_completeFreedom + 1) / (_completeFreedom + 3) * _completeFreedom * (1 - share);
+        double ofObserved = AdjustedFreedom * (1 - share);
         return ofImputations * ofObserved / (ofImputations + ofObserved);
     }
 
@@ -73,7 +76,7 @@ internal sealed class RubinPool
         var estimates = CreateVector.Dense(Array.ConvertAll(indices, i => Estimates[i]));
         double increase = (PartOf(_between) * inverse).Trace() / k;
         double statistic = estimates * inverse * estimates / (k * (1 + increase));
-        double freedom = k == 1 ? FreedomOf(indices[0]) : Math.Min(JointFreedom(k, increase), _completeFreedom);
+        double freedom = k == 1 ? FreedomOf(indices[0]) : JointFreedom(k, increase);
         var test = Inference.OfSquares(term, 1 / (1 + (k * statistic / freedom)), k, freedom);
         return [term, statistic, (double)k, freedom, test.P];
 
@@ -83,16 +86,36 @@ internal sealed class RubinPool
         }
     }
 
-    /// <summary>The degrees of freedom of Li, Raghunathan and Rubin (1991), from the relative increase in variance.</summary>
+    /// <summary>
+    /// The degrees of freedom of Reiter (Biometrika 94, 2007), as in R's <c>mice::D1</c>, from the relative increase in variance. Where
+    /// they are undefined, because the imputations or the rows are very few, they are those of Li, Raghunathan and Rubin.
+    /// </summary>
     private double JointFreedom(int k, double increase)
     {
         double t = k * (_count - 1);
         if (t <= 4)
         {
-            return t * FactorFor(k) * Math.Pow(1 + (1 / increase), 2) / 2;
+            return Math.Min(_completeFreedom, t * FactorFor(k) * Math.Pow(1 + (1 / increase), 2) / 2);
         }
 
-        double inflation = 1 + ((1 - (2 / t)) / increase);
-        return 4 + ((t - 4) * inflation * inflation);
+        double a = increase * t / (t - 2);
+        double lessTwo = AdjustedFreedom - (2 * (1 + a));
+        double lessFour = AdjustedFreedom - (4 * (1 + a));
+        if (lessFour <= 0)
+        {
+            return Math.Min(_completeFreedom, 4 + ((t - 4) * Math.Pow(1 + (1 / a), 2)));
+        }
+
+        double[] terms =
+        [
+            lessTwo / ((1 + a) * (1 + a) * lessFour),
+            8 * lessTwo / ((1 + a) * lessFour * lessFour),
+            4 / ((1 + a) * lessFour),
+            4 / (lessFour * lessTwo),
+            16 * lessTwo / Math.Pow(lessFour, 3),
+            8 / (lessFour * lessFour),
+        ];
+        double inverse = (1 / lessFour) + (a * a * terms.Sum() / (t - 4));
+        return 4 + (1 / inverse);
     }
 }

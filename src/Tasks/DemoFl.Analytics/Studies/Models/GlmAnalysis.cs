@@ -80,6 +80,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override RowExpression Outcome => _outcome;
 
+    public GlmVariant Variant => _variant;
+
     public override IEnumerable<RowExpression> Events => _family == RegressionFamily.Binomial && _trials is null ? [_outcome] : [];
 
     public override IEnumerable<ValueRule> ValueRules =>
@@ -118,8 +120,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         return (family, isBinary ? BinaryOutcome.Require(outcome) : outcome.RequireNumber());
     }
 
-    /// <summary>Checks the outcome and the design, and fits the model without a random intercept.</summary>
-    public async Task<GlmFit> FitAsync(Study study, bool withTests)
+    public override async Task<DesignMatrix> CheckedDesignAsync(Study study)
     {
         if ((await study.Cells.HaveEnoughAsync(VaryingRows())).Contains(false))
         {
@@ -128,7 +129,17 @@ internal sealed class GlmAnalysis : ModelAnalysis
             );
         }
 
-        var design = await DesignAsync(study);
+        return await DesignAsync(study);
+    }
+
+    /// <exception cref="NoAnswerException">A value does not fit the family.</exception>
+    public GlmResponse ResponseAt(Study study, StudyRows rows) =>
+        new(OutcomeValues(rows, _outcome), PriorWeights(study, rows), SumOffsets(rows));
+
+    /// <summary>Checks the outcome and the design, and fits the model without a random intercept.</summary>
+    public async Task<GlmFit> FitAsync(Study study, bool withTests)
+    {
+        var design = await CheckedDesignAsync(study);
         var outcome = (await ScaledVariables.ScaleAsync(study.Sums, Formula, _outcome))[0];
         long strata = 0;
         if (Strata is not null && !IsOfTreatment)

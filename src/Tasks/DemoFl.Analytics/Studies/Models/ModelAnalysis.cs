@@ -125,6 +125,9 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The model without tests of its terms, and without a random intercept.</summary>
     public abstract Task<FittedModel> FitAloneAsync(Study study);
 
+    /// <summary>The model's columns, once the outcome and the design have passed the rules on small cells.</summary>
+    public abstract Task<DesignMatrix> CheckedDesignAsync(Study study);
+
     /// <summary>The groups at all sites. Warns if they are too few for Wald tests, which a validation does not show.</summary>
     public static async Task<long> CountGroupsAsync(Study study, RowExpression group)
     {

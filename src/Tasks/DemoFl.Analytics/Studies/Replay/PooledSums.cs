@@ -25,6 +25,9 @@ internal sealed class PooledSums(StudyState state, int maxWords)
     /// <summary>The longest answer of any round, in 64-bit words.</summary>
     public int MaxWords => maxWords;
 
+    /// <summary>The most real numbers of a round.</summary>
+    public int MaxValuesOfRound => (maxWords - 1) / ExactSum.Words;
+
     /// <summary>The round at which the replay has stopped; null as long as every request had a stored sum.</summary>
     public StudyRound? Next { get; private set; }
 
@@ -94,12 +97,11 @@ internal sealed class PooledSums(StudyState state, int maxWords)
     /// <param name="atSite">Computes a site's part. Only a party calls it, and only if the round is the next one.</param>
     public async Task<double[]> SumAsync(int values, Func<StudyRows, double[]> atSite)
     {
-        int valuesPerRound = (maxWords - 1) / ExactSum.Words;
         List<double> sums = [];
         while (sums.Count < values)
         {
             int first = sums.Count;
-            int length = Math.Min(values - first, valuesPerRound);
+            int length = Math.Min(values - first, MaxValuesOfRound);
             double[]? part = await TrySumAsync(length, rows => atSite(rows)[first..(first + length)]);
             sums.AddRange(part ?? throw new StudyRefusal("a site sent an invalid answer; ask again"));
         }

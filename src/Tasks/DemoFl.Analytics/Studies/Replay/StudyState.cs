@@ -17,7 +17,7 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
 {
     public const int Current = 2;
 
-    public const int CurrentRevision = 6;
+    public const int CurrentRevision = 7;
 
     /// <summary>The version of the rules within the format. Parties replay a question, so all must follow the same ones.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -39,6 +39,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
     /// <summary>The times at which the analyst wants those risks.</summary>
     public double[] Times { get; }
 
+    /// <summary>Null if no effect changes over time.</summary>
+    public FollowUpPeriods? Periods => _periods;
+
     /// <summary>Whether the settings leave no covariate as it was observed.</summary>
     public bool SetsAllCovariates
     {
@@ -108,6 +111,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var outcome = _outcome.Oriented(study);
         return FitAsync(study, outcome, withTests: false);
     }
+
+    public override async Task<DesignMatrix> CheckedDesignAsync(Study study) => (await DesignAsync(study, _outcome.Oriented(study))).Design;
 
     /// <summary>Chooses the steps of the curves of risk.</summary>
     public override async Task BeginAsync(Study study)
@@ -243,7 +248,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
         return model;
     }
 
-    private async Task<FittedModel> FitAsync(Study study, SurvivalOutcome outcome, bool withTests)
+    /// <summary>The design with its periods, and the number of events.</summary>
+    private async Task<(DesignMatrix Design, long Events)> DesignAsync(Study study, SurvivalOutcome outcome)
     {
         long?[] counted = await outcome.CountEventsAsync(study, Tabulation.Of());
         long events = counted[0]!.Value;
@@ -262,6 +268,12 @@ internal sealed class CoxAnalysis : ModelAnalysis
             await Strata.CountAsync(study, slopes, rows => stratum => outcome.HasEvent(rows, stratum));
         }
 
+        return (design, events);
+    }
+
+    private async Task<FittedModel> FitAsync(Study study, SurvivalOutcome outcome, bool withTests)
+    {
+        var (design, events) = await DesignAsync(study, outcome);
         var model = await FitAsync(study, design, intercept: 0, withTests, SumsAtSite);
         return model with { Outcome = outcome.Event, Events = events };
 

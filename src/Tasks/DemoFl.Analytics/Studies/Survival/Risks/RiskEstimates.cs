@@ -3,7 +3,13 @@ using DemoFl.Tables;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>A risk or a difference of risks, with its standard error.</summary>
-internal sealed record RiskEstimate(double Value, double Error);
+internal sealed record RiskEstimate(double Value, double Error)
+{
+    /// <summary>The degrees of freedom of its t distribution, which are finite only after pooling.</summary>
+    public double Freedom { get; init; } = double.PositiveInfinity;
+
+    public StudentDistribution Distribution => new(Freedom);
+}
 
 /// <summary>The result of <see cref="StandardisedRisks"/>, and its presentation.</summary>
 /// <param name="Cox">The method.</param>
@@ -27,7 +33,7 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
     }
 
     /// <summary>Pools the estimates of several imputations by Rubin's rules.</summary>
-    public static RiskEstimates Pool(RiskEstimates[] all)
+    public static RiskEstimates Pool(RiskEstimates[] all, double completeFreedom)
     {
         return all[0] with { ByTime = [.. all[0].ByTime.Select(PooledStep)] };
 
@@ -39,7 +45,7 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
         RiskEstimate? Pooled(int step, int estimand)
         {
             RiskEstimate[] known = [.. all.Select(own => own.ByTime[step][estimand]).OfType<RiskEstimate>()];
-            return known.Length < all.Length ? null : RubinPool.Of(known);
+            return known.Length < all.Length ? null : RubinPool.Of(known, completeFreedom);
         }
     }
 
@@ -94,8 +100,12 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
         return new SurvivalCurve([PointOf(0, new RiskEstimate(0, 0)), .. points], totalWeight: 1);
     }
 
-    private SurvivalPoint PointOf(double time, RiskEstimate risk) =>
-        new(time, AtRisk: 0, default, IsIncidence ? risk.Value : 1 - risk.Value, risk.Error);
+    /// <summary>A point's limits take the normal quantile, so its error is widened by as much as that of t is larger.</summary>
+    private SurvivalPoint PointOf(double time, RiskEstimate risk)
+    {
+        double widening = double.IsFinite(risk.Freedom) ? risk.Distribution.Bound(0.05) / Inference.Z : 1;
+        return new(time, AtRisk: 0, default, IsIncidence ? risk.Value : 1 - risk.Value, widening * risk.Error);
+    }
 
     private RiskEstimate? At(double time, int estimand) =>
         Rounding.Search(Times, time, TimeGrid.Error) is >= 0 and int step ? ByTime[step][estimand] : null;
@@ -141,7 +151,7 @@ internal sealed record RiskEstimates(CoxAnalysis Cox, double[] Times, RiskEstima
             foreach (double time in times)
             {
                 object?[] names = [Settings[setting].Label, Settings[less!.Value].Label, time];
-                var c = At(time, index) is { } known ? Coefficient.Of("", known.Value, known.Error, StudentDistribution.Normal) : null;
+                var c = At(time, index) is { } known ? Coefficient.Of("", known.Value, known.Error, known.Distribution) : null;
                 string[] cells = c is null
                     ? Unavailable(time)
                     : [$"{c.Value:0.000}", $"{c.Low:0.000} to {c.High:0.000}", TestResult.TextOf(c.Probability)];
