@@ -159,8 +159,7 @@ scaled_form <- function(fit, linear, type, has_errors) {
       predicted$se.fit[is_known] <- linear$se.fit[is_known] * family$mu.eta(linear$fit[is_known])
     }
   } else if (type == "risk") {
-    # The square root is that of the package survival.
-    predicted <- list(fit = exp(linear$fit), se.fit = linear$se.fit * sqrt(exp(linear$fit)))
+    predicted <- list(fit = exp(linear$fit), se.fit = linear$se.fit * exp(linear$fit))
   }
   if (!has_errors) {
     return(predicted$fit)

@@ -108,9 +108,11 @@ test_that("predictions equal R's, with NA for an incomplete row", {
     expect_as_in_r(predict(fits[[kind]], newdata, "response", TRUE), predict(references[[kind]], newdata, "response", TRUE))
   }
   older <- newdata[is.na(newdata$age) | newdata$age > 45, ]
-  for (type in c("lp", "risk")) {
-    expect_as_in_r(predict(fits$cox, older, type, TRUE, reference = "zero"), predict(references$cox, older, type, TRUE, reference = "zero"))
-  }
+  linear <- predict(references$cox, older, "lp", TRUE, reference = "zero")
+  expect_as_in_r(predict(fits$cox, older, "lp", TRUE, reference = "zero"), linear)
+  # The delta method. Older versions of survival multiply by the square root of the risk instead.
+  risk <- predict(references$cox, older, "risk", reference = "zero")
+  expect_as_in_r(predict(fits$cox, older, "risk", TRUE, reference = "zero"), list(fit = risk, se.fit = risk * linear$se.fit))
   expect_length(predict(fits$poisson, newdata[0, ]), 0)
   expect_error(predict(fits$poisson, newdata["age"]), "newdata.*arm", class = "demofl_error")
   expect_error(predict(fits$poisson, transform(newdata, arm = "sham")), "cannot use: 'arm' has 'sham'", class = "demofl_error")
