@@ -16,6 +16,18 @@ public sealed class ProjectServiceTests
     private static readonly string[] Training = ["model=linear", "solver=sgd", "evaluate=false"];
 
     [Fact]
+    public async Task Project_WhoseSchemaExcludesAColumn_TrainsAModelAndTrees()
+    {
+        await using var service = await TrialProject.StartAsync();
+        string schema = File.ReadAllText(service.Folder["schema.json"]);
+        service.Folder.Write("schema.json", schema.Replace("\"dose\",", "\"dose\", \"exclude\": true,", StringComparison.Ordinal));
+        await service.ApproveAsync("work=training");
+
+        await service.AskAsync("model=linear");
+        await service.AskAsync("task=trees", "max-depth=2", "held-out=0", "rounds=1");
+    }
+
+    [Fact]
     public async Task Project_ApprovedOnce_RunsStudiesTrainingAndFunctionsOnItsCohort()
     {
         await using var service = await TrialProject.StartAsync();

@@ -128,7 +128,7 @@ internal sealed class ProjectRules(ProjectTerms terms, ProjectScope scope)
         if (job.Table is { } table)
         {
             bool usesSchema = job.Plan is "" && (table.IsAgreed || !job.Declaration.TrainsWeights);
-            return usesSchema ? ObjectionToTable(table.Schema, table.FilterText, derive: null) : WithoutSchema();
+            return usesSchema ? ObjectionToModel(table.Schema, table.FilterText) : WithoutSchema();
         }
 
         if (job.Declaration.TrainsWeights && job.Plan is not "")
@@ -158,6 +158,13 @@ internal sealed class ProjectRules(ProjectTerms terms, ProjectScope scope)
         }
 
         return null;
+    }
+
+    /// <summary>A built-in model reads no text. In the canonical schema that it announces, an excluded column is plain text.</summary>
+    private string? ObjectionToModel(TableSchema schema, string? filter)
+    {
+        var fields = ProjectRows.FieldsOf(schema).Where(field => schema.Fields[field].Type != FieldType.Text);
+        return _rows.ObjectionToColumns(schema, fields) ?? _rows.ObjectionToFilter(schema, filter, derive: null);
     }
 
     private string? ObjectionToTable(TableSchema? schema, string? filter, string? derive)
