@@ -18,6 +18,9 @@ internal sealed class DelimitedRows : IRowSource
         _line = 1;
     private bool _isAll;
 
+    /// <summary>The cells of the widest row so far.</summary>
+    private int _width;
+
     public DelimitedRows(DataFile file, Encoding? encoding)
     {
         _path = file.Path;
@@ -52,6 +55,8 @@ internal sealed class DelimitedRows : IRowSource
 
             if (length > 0)
             {
+                RefuseStrayQuotes(_buffer.AsSpan(_start, length));
+                _width = Math.Max(_width, row.Count);
                 _start += length;
                 _line += 1 + _splitter.InnerLines;
                 return true;
@@ -69,6 +74,18 @@ internal sealed class DelimitedRows : IRowSource
     }
 
     public void Dispose() => _text.Dispose();
+
+    private void RefuseStrayQuotes(ReadOnlySpan<byte> row)
+    {
+        if (_splitter.InnerLines > 0 && (_splitter.EndsQuoteMidCell || StrayQuotes.EncloseRows(row, Delimiter!.Value, _width)))
+        {
+            int last = _line + _splitter.InnerLines;
+            throw new InvalidDataException(
+                $"{_path}:{_line}: the quotation marks in line {_line} and line {last} would join the rows between them into one cell; "
+                    + "remove the marks, or export the table with quoted cells. If those lines are one cell, export it as Excel or Parquet."
+            );
+        }
+    }
 
     /// <summary>Moves unread bytes to the front of the buffer and fills the rest.</summary>
     private void Fill()

@@ -17,6 +17,9 @@ internal sealed class LineSplitter(byte separator)
     /// <summary>Number of quoted line breaks in the last row.</summary>
     public int InnerLines { get; private set; }
 
+    /// <summary>Whether a cell of the last row spans lines, and goes on after its closing quote, which no writer of CSV does.</summary>
+    public bool EndsQuoteMidCell { get; private set; }
+
     /// <summary>
     /// Returns the row's length with its terminator; 0 if it is incomplete, which at the end of the file means an unclosed quote.
     /// </summary>
@@ -26,6 +29,7 @@ internal sealed class LineSplitter(byte separator)
     public int Split(ReadOnlySpan<byte> text, bool isAll, Row row)
     {
         InnerLines = 0;
+        EndsQuoteMidCell = false;
         int stop = text.IndexOfAny(_stops);
         bool isPlainLine = stop >= 0 && text[stop] is (byte)'\n' or (byte)'\r' && row.IsAllText;
         if (isPlainLine)
@@ -115,6 +119,7 @@ internal sealed class LineSplitter(byte separator)
         var content = text[start..quote];
         InnerLines += content.Count((byte)'\n') + (content.Contains((byte)'\n') ? 0 : content.Count((byte)'\r'));
         var tail = text[(quote + 1)..end].Trim((byte)' ');
+        EndsQuoteMidCell |= !tail.IsEmpty && content.ContainsAny((byte)'\n', (byte)'\r');
         row.Add(isDoubled || !tail.IsEmpty ? Unquoted(content, tail) : content);
         return end;
     }

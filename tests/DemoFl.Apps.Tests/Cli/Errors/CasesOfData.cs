@@ -71,6 +71,10 @@ internal static class CasesOfData
             f => Csv(f, "hello\n"),
         ["{file}:{line}: a quote is not closed; close it, or remove the one that opens it."] =
             f => Csv(f, "1,\"2,0\n"),
+        [
+            "{file}:{line}: the quotation marks in line {n} and line {n} would join the rows between them into one cell; remove the marks, "
+                + "or export the table with quoted cells. If those lines are one cell, export it as Excel or Parquet."
+        ] = f => Csv(f, "a,b,label\n1,\"2,0\n3,4\",1\n"),
         ["{file}:{line}: label {label} is not one of {n} classes, 0 to {n}; load the set with classes=N, or choose another label column."] =
             f => Csv(f, "1,2,0\n3,4,7\n", ",classes=2"),
         ["{file}:{line}: label '{label}' is a fraction; classes are integers or names. Choose another label column, or bin the values."] =
