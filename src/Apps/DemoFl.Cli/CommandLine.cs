@@ -120,7 +120,7 @@ internal static class CommandLine
 
     private static int Fail(string message, int exitCode)
     {
-        CommandContext.Current.Error.WriteLine(message);
+        CommandContext.Current.Error.WriteLine(Excerpt.OfMessage(message));
         return exitCode;
     }
 }

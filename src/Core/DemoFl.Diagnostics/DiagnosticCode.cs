@@ -13,6 +13,9 @@ internal sealed record DiagnosticCode(string Name, DiagnosticAudience Audience, 
     public Diagnostic Of(string text) => Of("", text);
 
     /// <summary>A diagnostic about one subject. The text gets a final full stop if it lacks one.</summary>
-    public Diagnostic Of(string subject, string text) =>
-        new(Name, subject, text is [.., '.' or '?'] ? text : $"{text}.") { Severity = Severity, Audience = Audience };
+    public Diagnostic Of(string subject, string text)
+    {
+        string sentence = text is [.., '.' or '?'] ? text : $"{text}.";
+        return new(Name, subject, Excerpt.OfMessage(sentence)) { Severity = Severity, Audience = Audience };
+    }
 }

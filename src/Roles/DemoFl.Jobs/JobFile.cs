@@ -142,7 +142,7 @@ internal static class JobFile
             );
             if (!values.TrySet(setting, text))
             {
-                errors.Add(new SettingError(where, $"{setting.Key} is '{text}'; allowed: {setting.Range}."));
+                errors.Add(new SettingError(where, setting.ComplaintAbout(text)));
             }
         }
 
@@ -191,7 +191,7 @@ internal static class JobFile
     {
         int equals = entry.IndexOf('=', StringComparison.Ordinal);
         string name = equals < 0 ? entry : entry[..equals];
-        var where = new SettingPlace($"--set {entry}");
+        var where = new SettingPlace($"--set {Excerpt.Of(entry)}");
         if (equals < 0)
         {
             errors.Add(new SettingError(where, "write key=value."));

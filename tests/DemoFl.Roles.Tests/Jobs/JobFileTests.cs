@@ -215,7 +215,9 @@ public sealed class JobFileTests : FolderTests
         foreach (string value in bad)
         {
             string message = Refusal($"{key}={value}");
-            Assert.StartsWith($"--set {key}={value}: {key} is '{value}'; allowed: ", message, StringComparison.Ordinal);
+            string start = value.Length > 120 ? $"...: {key} " : $"--set {key}={value}: {key} is '{value}'; allowed: ";
+            Assert.Contains(start, message, StringComparison.Ordinal);
+            Assert.InRange(message.Length, 1, 1_000);
             Assert.DoesNotContain('\n', message);
         }
     }

@@ -36,7 +36,9 @@ internal static class Refusals
     /// The message with what to do about it, and without the parameter's name, which .NET appends and which says nothing to a user. A message may
     /// quote a file: it must neither break the line nor steer the terminal.
     /// </summary>
-    public static string Line(Exception e)
+    public static string Line(Exception e) => Excerpt.OfMessage(WholeLine(e));
+
+    private static string WholeLine(Exception e)
     {
         if (InternalError.Is(e))
         {

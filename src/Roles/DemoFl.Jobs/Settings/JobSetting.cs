@@ -33,6 +33,14 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
     /// <summary>The value and its one canonical form; null when the text is not allowed.</summary>
     public abstract (object? Value, string Canonical)? Read(string text);
 
+    /// <summary>The error for a text that <see cref="Read"/> does not allow.</summary>
+    public string ComplaintAbout(string text)
+    {
+        int? limit = (int?)Form()["maxLength"];
+        string found = text.Length > limit ? $"has {text.Length:N0} characters, above the limit of {limit:N0}" : $"is '{Excerpt.Of(text)}'";
+        return $"{Key} {found}; allowed: {Range}.";
+    }
+
     public static JobSetting<string> Text(
         string key,
         string preset,

@@ -10,7 +10,7 @@ internal readonly record struct SettingError(SettingPlace? Place, string Complai
     /// </summary>
     public override string ToString()
     {
-        string text = Place is null ? Complaint : $"{Place}: {Complaint}";
+        string text = Excerpt.OfMessage(Place is null ? Complaint : $"{Place}: {Complaint}");
         return text.Any(char.IsControl) ? string.Concat(text.Select(c => char.IsControl(c) ? '\uFFFD' : c)) : text;
     }
 }

@@ -4,7 +4,7 @@ namespace DemoFl.Jobs;
 /// <param name="errors">All errors found.</param>
 /// <param name="cause">The underlying parser exception, if any.</param>
 internal sealed class SettingsException(IReadOnlyList<SettingError> errors, Exception? cause = null)
-    : FormatException(string.Join(Environment.NewLine, errors), cause)
+    : FormatException(Excerpt.OfMessage(string.Join(Environment.NewLine, errors)), cause)
 {
     /// <summary>A single error without a location.</summary>
     public SettingsException(string complaint)

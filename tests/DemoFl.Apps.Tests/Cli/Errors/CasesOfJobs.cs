@@ -38,6 +38,8 @@ internal static class CasesOfJobs
             f => ["run", "--set", "rounds"],
         ["--set {key}={value}: {key} is '{value}'; allowed: {range}."] =
             f => ["run", "--set", "rounds=0"],
+        ["--set {key}={value}: {key} has {length} characters, above the limit of {limit}; allowed: {range}."] =
+            f => ["run", "--set", $"model={new string('x', 20_000)}"],
         ["clip is {n}, outside clip-min {n} to clip-max {n}. Set it between them."] =
             f => ["run", "--set", "clip=2", "--set", "clip-max=1"],
         ["k-min is {n}, more than the {n} parties. Lower it, or raise parties."] =

@@ -71,7 +71,7 @@ internal sealed class ProjectFile
 
         foreach (string entry in overrides)
         {
-            var place = new SettingPlace($"--set {entry}");
+            var place = new SettingPlace($"--set {Excerpt.Of(entry)}");
             if (entry.Split('=', 2) is not [var key, var text])
             {
                 _errors.Add(new SettingError(place, "write key=value."));
@@ -267,7 +267,7 @@ internal sealed class ProjectFile
 
         if (!isValid(given.Text))
         {
-            _errors.Add(new SettingError(given.Place, $"{key} is '{given.Text}'; allowed: {allowed}."));
+            _errors.Add(new SettingError(given.Place, $"{key} is '{Excerpt.Of(given.Text)}'; allowed: {allowed}."));
             return usual;
         }
 
