@@ -60,8 +60,10 @@ internal sealed partial class TableReader
         return _first.Select(row => position < row.Count ? CellText.Of(row[position]).Trim() : "");
     }
 
-    /// <summary>A cell such as 1.250 in a column of text whose decimal mark is unknown; null if there is none.</summary>
-    internal string? AmbiguousNumber(int column)
+    /// <summary>A cell such as 1.250 in a column of text, if its point may as well separate thousands; otherwise null.</summary>
+    /// <param name="column">The column.</param>
+    /// <param name="maximum">The largest value that a schema allows, or null.</param>
+    internal string? AmbiguousNumber(int column, double? maximum)
     {
         if (!_numbers[column].AssumesPoint)
         {
@@ -69,21 +71,31 @@ internal sealed partial class TableReader
         }
 
         int position = _columns.Positions[column];
+        List<(string Cell, string Digits)> withPoint = [];
+        bool hasIntegers = false;
         foreach (var (cell, row) in Preview(column).Zip(_first))
         {
-            if (!cell.Contains('.', StringComparison.Ordinal) || row.TryGetNumber(position, out _))
+            bool isTyped = position < row.Count && (row.TryGetNumber(position, out _) || row.IsDecimal(position));
+            if (isTyped || !cell.Contains('.', StringComparison.Ordinal))
             {
+                hasIntegers |= int.TryParse(cell, CultureInfo.InvariantCulture, out int integer) && integer > 0;
                 continue;
             }
 
             string digits = QuantityText.Read(cell) is { IsDuration: false } quantity ? quantity.Digits : cell;
-            if (NumberParser.Read(digits) is not null)
+            if (NumberParser.Read(digits)?.WithComma is { } asThousands)
             {
-                return cell;
+                withPoint.Add((cell, asThousands));
             }
         }
 
-        return null;
+        // Commas between the cells speak for decimal points, unless the column speaks against them. A program that writes 980 for
+        // 980.000 writes 1.25 for 1.250.
+        bool isPadded = hasIntegers && withPoint.Exists(number => number.Digits.EndsWith('0'));
+        var thousands = withPoint.Select(number => double.Parse(number.Digits, CultureInfo.InvariantCulture));
+        bool fitsAsThousands = thousands.All(value => Math.Abs(value) <= maximum);
+        bool isOpen = _source.Delimiter != ',' || isPadded || fitsAsThousands;
+        return isOpen && withPoint is [var first, ..] ? first.Cell : null;
     }
 
     /// <summary>The number of rows read so far.</summary>

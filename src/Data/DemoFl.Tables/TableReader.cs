@@ -58,7 +58,7 @@ internal sealed partial class TableReader : IDisposable
         }
 
         _columns = new TableColumns(_heading, _first);
-        _numbers = [.. _columns.Positions.Select(_ => new ColumnNumbers(options.Mark, HasSemicolons))];
+        _numbers = [.. _columns.Positions.Select(_ => new ColumnNumbers(options.Mark, source.Delimiter is not (null or ',')))];
         LearnMarks();
         _haveCodes = [.. Enumerable.Range(0, _numbers.Length).Select(HasCodes)];
         HasRowIndex = _columns.Nameless is [0, ..] && _first.Any(row => !row[0].IsEmpty);

@@ -77,8 +77,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode DecimalMarkAssumed = new(
         "decimal-mark-assumed",
         Owner,
-        "Nothing in a column shows whether a number such as 1.250 has a decimal point. It is read as having one, but a job without "
-            + "an epsilon refuses such a file if it has semicolons.",
+        "`data describe` or `data check` cannot tell whether a number such as 1.250 has a decimal point. Jobs and predictions refuse the "
+            + "table until you say so.",
         "If the point separates thousands, append `,decimal=comma` to the table's path, and otherwise `,decimal=point`."
     );
 
@@ -101,7 +101,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode TimesInUtc = new(
         "times-in-utc",
         Owner,
-        "A column's times are in UTC. The zone is dropped, so hours and days count as written.",
+        "A column's times are in UTC, so their hours and days may not be the local ones. A job that depends on those is refused, unless "
+            + "it has an epsilon, under which no cell decides a refusal.",
         "Convert the times to local time. If they are right, put `\"asWritten\": true` into the column's mapping."
     );
 
@@ -156,15 +157,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode PersonColumnAssumed = new(
         "person-column-assumed",
         Owner,
-        "A repeated column has the name or structure of a person's identifier, so minimum counts and held-out rows go by it.",
+        "A repeated column has the name, structure or values of a person's identifier, so minimum counts and held-out rows go by it.",
         "Run `demofl data check` with `--person COLUMN`, or with `--person none` if each row is a different person."
-    );
-
-    public static readonly DiagnosticCode PersonColumnSuspected = new(
-        "person-column-suspected",
-        Owner,
-        "A column has repeated values that look like identifiers, but each row counts as a different person.",
-        "Repeat the command with `--person COLUMN` or `--person none`. If they identify persons, share no earlier draft of the schema."
     );
 
     public static readonly DiagnosticCode EpsilonPerRow = new(

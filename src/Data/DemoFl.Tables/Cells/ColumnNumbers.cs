@@ -9,7 +9,8 @@ namespace DemoFl.Tables;
 /// </summary>
 /// <param name="mark">The declared mark, if any.</param>
 /// <param name="pointMayGroup">
-/// Whether the file has semicolons, as usual where points group thousands. Then 1.234 is ambiguous too if it stands among integers.
+/// Whether the file has another delimiter than commas, as usual where points group thousands. Then 1.234 is ambiguous too if it stands
+/// among integers.
 /// </param>
 internal sealed class ColumnNumbers(DecimalMark mark, bool pointMayGroup = false)
 {

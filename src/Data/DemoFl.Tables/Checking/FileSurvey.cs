@@ -28,7 +28,6 @@ internal sealed class FileSurvey
         HasTarget = rows.HasTarget;
         _hasValues = new bool[schema.Fields.Length];
         Notes = [.. rows.MarkNotes()];
-        Misfits.Persons?.SurveyAllColumns();
         while (rows.Read())
         {
             Rows++;

@@ -1,3 +1,5 @@
+using DemoFl.Tables.Expressions;
+
 namespace DemoFl.Tables;
 
 /// <summary>
@@ -23,7 +25,12 @@ internal sealed class JobSurvey
         ];
     }
 
-    public IEnumerable<Diagnostic> Warnings => _columns.SelectMany(column => column.Values.Warnings());
+    /// <summary>Whether the job uses the schema's inputs and the rows' filter.</summary>
+    public bool IsForModel { get; init; }
+
+    public int[] FieldsInUtc => [.. _columns.Where(column => column.Values.IsInUtc).Select(column => column.Field)];
+
+    public IEnumerable<Diagnostic> Warnings => _columns.SelectMany(column => column.Values.Warnings()).Concat(WarningsOfZone());
 
     /// <summary>The columns with an evident missing-value code that nobody has declared, each with that cell.</summary>
     public IEnumerable<(string Column, string Cell)> UndeclaredCodes =>
@@ -41,16 +48,6 @@ internal sealed class JobSurvey
         if (_rows.Clamps)
         {
             Array.ForEach(_columns, column => column.Guard.RequireAnswers(Path));
-        }
-        else if (_rows.AssumedPoints is [var assumed, ..])
-        {
-            throw new MisfitException(
-                $"{Path}: nothing shows whether the points in '{assumed.Subject}' separate decimals or thousands. "
-                    + "Append ,decimal=point to the path for decimals, or ,decimal=comma for thousands."
-            )
-            {
-                Told = "its table has numbers whose decimal mark is unclear; its owner must state it with the table's option decimal",
-            };
         }
     }
 
@@ -86,5 +83,28 @@ internal sealed class JobSurvey
         }
 
         Array.ForEach(_columns, column => column.Guard.RequireMeant(Path, column.Values));
+        if (MisreadTimes() is { } field)
+        {
+            throw new MisfitException($"{Path}: {TextOfZone(field)}") { Told = UtcTimes.Told(field) };
+        }
+    }
+
+    private static string TextOfZone(SchemaField field) =>
+        $"'{Misfit.Shown(field.Name)}' has times in UTC, and the job depends on their hours or days. {UtcTimes.Remedy}";
+
+    /// <summary>Only a job with differential privacy gets this far with such times.</summary>
+    private Diagnostic[] WarningsOfZone() => MisreadTimes() is { } field ? [TableCodes.TimesInUtc.Of(field.Name, TextOfZone(field))] : [];
+
+    private SchemaField? MisreadTimes()
+    {
+        if (!IsForModel)
+        {
+            return null;
+        }
+
+        var schema = _rows.Schema;
+        var scope = new ExpressionScope(schema);
+        var inputs = FieldsInUtc.Intersect(schema.Inputs).Select(field => scope.Bind(schema.Fields[field].Name));
+        return UtcTimes.FindMisread(schema, FieldsInUtc, _rows.Filter is { } filter ? inputs.Append(filter.Condition) : inputs);
     }
 }

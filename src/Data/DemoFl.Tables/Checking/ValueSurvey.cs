@@ -27,6 +27,9 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     /// <summary>Whether the field is in percent, and no value exceeds 1.</summary>
     public bool HasFractionsForPercent => _lowest >= -1 && _highest <= 1 && QuantityText.AreSame("%", ColumnProposals.UnitOf(column));
 
+    /// <summary>Whether the times are in UTC without the owner's word for it. Beside another zone, UTC is the local winter time.</summary>
+    public bool IsInUtc => _hasUtc && !_hasLocalZone && !mapping.IsAsWritten;
+
     /// <summary>The first values in the schema's unit, including out-of-range ones.</summary>
     public IReadOnlyList<double> Numbers => _numbers;
 
@@ -63,8 +66,8 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
     public IEnumerable<Diagnostic> Notes() => mapping.IsAsWritten ? [] : OfDates(_hasUtc || _hasLocalZone).Concat(OfNumbers(_ => true));
 
     /// <summary>
-    /// The sentences for the owner of a node. A draft has asked about a code that is its bound, and a time with a local zone is read
-    /// correctly, so these are left out.
+    /// The sentences for the owner of a node. A draft has asked about a code that is its bound, and a time's zone matters only to some
+    /// jobs, so these are left out.
     /// </summary>
     public IEnumerable<Diagnostic> Warnings()
     {
@@ -77,7 +80,7 @@ internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mappi
             );
         }
 
-        var doubts = OfDates(_hasUtc && !_hasLocalZone).Concat(OfNumbers(code => code != column.Minimum && code != column.Maximum));
+        var doubts = OfDates(notesZone: false).Concat(OfNumbers(code => code != column.Minimum && code != column.Maximum));
         foreach (var doubt in mapping.IsAsWritten ? [] : doubts)
         {
             yield return doubt with

@@ -222,7 +222,6 @@ internal sealed class ColumnTally
         int targetColumn = target is null ? tallies.Length - 1 : SchemaRows.ColumnOf(table, target, null);
         var learned = new TargetReader(targetColumn);
         var persons = new PersonReader(table, options?.Person ?? PersonChoice.Undecided);
-        persons.SurveyAllColumns();
         int identifier = Array.FindIndex(tallies, tally => tally.IdentifiesPersons);
         while (rows.Read())
         {

@@ -69,6 +69,9 @@ internal static class EventWords
         return signs.Contains(-1) && !signs.Contains(1);
     }
 
+    /// <summary>Whether a category clearly stands for death, after which no other event can follow.</summary>
+    public static bool NamesDeath(string category) => Vital.SignOf([.. NameWords.Of(category)]) > 0;
+
     /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR and "alive_at_end" do.</summary>
     public static bool NamesCensoring(string column)
     {

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace DemoFl.Tables;
 
 /// <summary>
-/// Looks for repeated identifiers in columns whose names do not suggest persons. Values cannot show what they identify, so such a column is
-/// only proposed to the owner. Not thread-safe.
+/// Looks for repeated identifiers in columns whose names do not suggest persons. Values cannot show what they identify, so the owner is
+/// asked about such a column, and it counts until that is denied. Not thread-safe.
 /// </summary>
 internal sealed partial class IdentifierSurvey
 {
@@ -17,31 +17,24 @@ internal sealed partial class IdentifierSurvey
     /// <summary>With more rows for a value on average, values are groups.</summary>
     private const int MaxMeanRows = 50;
 
-    private readonly TableReader _table;
-
     /// <summary>The columns in which every cell so far could be an identifier.</summary>
     private readonly List<Column> _columns;
 
-    public IdentifierSurvey(TableReader table)
+    public IdentifierSurvey(TableReader table, string[] denied)
     {
-        _table = table;
-        var open = table.Columns.Index().Where(column => !PersonNames.IsOfThings(column.Item));
+        var open = table.Columns.Index().Where(column => !PersonNames.IsOfThings(column.Item) && !denied.Contains(column.Item));
         bool namesPersons = table.Columns.Any(PersonNames.IsCertain);
-        _columns = namesPersons ? [] : [.. open.Select(column => new Column(column.Index, column.Item))];
+        _columns = namesPersons ? [] : [.. open.Select(column => new Column(table, column.Index))];
     }
 
-    /// <summary>Takes the table's current row.</summary>
-    public void Add() => _columns.RemoveAll(column => !column.TryAdd(_table));
+    /// <summary>Whether some column has not been ruled out.</summary>
+    public bool IsOpen => _columns.Count > 0;
 
-    /// <summary>Proposes the first column whose identifiers repeat; empty if there is none.</summary>
-    public IEnumerable<Diagnostic> Notes() =>
-        from column in _columns.Where(column => column.Repeats).Take(1)
-        select TableCodes.PersonColumnSuspected.Of(
-            column.Name,
-            $"'{column.Name}' has repeated values that look like identifiers, but each row counts as a different person. If they "
-                + "identify persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
-                + "Otherwise pass --person none."
-        );
+    /// <summary>Takes the table's current row.</summary>
+    public void Add() => _columns.RemoveAll(column => !column.TryAdd());
+
+    /// <summary>The persons by the first column whose identifiers repeat; null if there is none.</summary>
+    public Persons? Find() => _columns.Find(column => column.Repeats)?.Cells.ToPersons();
 
     /// <summary>A serial number with a prefix, such as AB-0042.</summary>
     [GeneratedRegex("^[A-Za-z][A-Za-z0-9_-]*[0-9]{3}$")]
@@ -51,23 +44,24 @@ internal sealed partial class IdentifierSurvey
     [GeneratedRegex("^[0-9A-Fa-f-]{20,}$")]
     private static partial Regex Hash();
 
-    private sealed class Column(int index, string name)
+    private sealed class Column(TableReader table, int index)
     {
-        private readonly bool _isNamed = PersonNames.EndsLikeIdentifier(name);
+        private readonly bool _isNamed = PersonNames.EndsLikeIdentifier(table.Columns[index]);
         private readonly HashSet<string> _values = [];
         private long _rows;
 
         /// <summary>The initial that all serial numbers share, unlike the codes of a classification.</summary>
         private char? _initial;
 
-        public string Name => name;
+        public PersonColumn Cells { get; } = new(table, index);
 
         /// <summary>A few duplicates are no visits.</summary>
         public bool Repeats =>
             _values.Count >= MinValues && _rows >= _values.Count + FieldDraft.LeastRows && _rows <= MaxMeanRows * _values.Count;
 
-        public bool TryAdd(TableReader table)
+        public bool TryAdd()
         {
+            Cells.Add();
             if (table.ProblemOf(index) is not null || table.IsMissing(index) || table.TextOf(index) is not { Length: > 0 } cell)
             {
                 return true;

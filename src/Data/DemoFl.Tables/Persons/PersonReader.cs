@@ -26,8 +26,8 @@ internal sealed class PersonReader
     private readonly PersonChoice _choice;
     private readonly PersonColumn[] _candidates;
     private readonly PersonSearch? _search;
+    private readonly IdentifierSurvey? _survey;
     private (int Rows, Persons? Persons) _found;
-    private IdentifierSurvey? _survey;
 
     /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
     public PersonReader(TableReader table, PersonChoice choice)
@@ -36,29 +36,17 @@ internal sealed class PersonReader
         _choice = choice;
         _candidates = [.. ColumnsOf(table, choice).Select(column => new PersonColumn(table, column))];
         _search = choice.IsDecided ? null : new PersonSearch(table, choice.Denied);
+        _survey = choice.IsDecided ? null : new IdentifierSurvey(table, choice.Denied);
     }
 
     /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
-    public bool HasCandidates => _candidates.Length > 0 || _search is { IsOpen: true };
+    public bool HasCandidates => _candidates.Length > 0 || _search is { IsOpen: true } || _survey is { IsOpen: true };
 
     /// <summary>The number of rows taken.</summary>
     public int Rows { get; private set; }
 
     /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
-    public IEnumerable<Diagnostic> Notes()
-    {
-        if (!_choice.IsDecided && Find() is { } persons)
-        {
-            return [Proposal(persons.Column)];
-        }
-
-        // A unique column named patient shows that rows are persons, whereas one named id may number visits.
-        Diagnostic[] proposals = [.. _survey?.Notes().Where(note => !_choice.Denied.Contains(note.Subject)) ?? []];
-        return proposals is not [] && Identify() is { } unique && PersonNames.IsCertainForSerials(unique.Column) ? [] : proposals;
-    }
-
-    /// <summary>Makes <see cref="Notes"/> consider the values of every column too. Call it before the first row.</summary>
-    public void SurveyAllColumns() => _survey = _choice.IsDecided ? null : new IdentifierSurvey(_table);
+    public IEnumerable<Diagnostic> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : [];
 
     private static Diagnostic Proposal(string column) =>
         TableCodes.PersonColumnAssumed.Of(
@@ -95,6 +83,15 @@ internal sealed class PersonReader
     }
 
     private Persons? Choose()
+    {
+        var found = ByNameOrStructure();
+
+        // A unique column named patient shows that rows are persons, whereas one named user_id may number visits.
+        bool isSettled = found is not null && (found.Count < found.Rows || PersonNames.IsCertainForSerials(found.Column));
+        return isSettled ? found : _survey?.Find() ?? found;
+    }
+
+    private Persons? ByNameOrStructure()
     {
         foreach (var candidate in _candidates)
         {

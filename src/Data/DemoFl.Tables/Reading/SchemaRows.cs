@@ -66,7 +66,6 @@ public sealed class SchemaRows : IDisposable
         }
 
         Array.Fill(_values, double.NaN);
-        AssumedPoints = table.HasSemicolons ? [.. MarkNotes()] : [];
     }
 
     /// <summary>The schema.</summary>
@@ -104,8 +103,8 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
-    /// <summary>Warnings about a number such as 1.304 in a file with semicolons, whose writers often group thousands with points.</summary>
-    internal ImmutableArray<Diagnostic> AssumedPoints { get; }
+    /// <summary>The fields whose times so far are in UTC, which their owner has not confirmed. Empty without a survey.</summary>
+    internal int[] FieldsInUtc => _survey?.FieldsInUtc ?? [];
 
     /// <summary>Whether rows without any value are read too, so that predictions line up with the caller's rows.</summary>
     internal bool KeepsBlankRows
@@ -233,10 +232,11 @@ public sealed class SchemaRows : IDisposable
     }
 
     /// <summary>Makes <see cref="Read"/> refuse values that would be misread, and warn of doubtful ones. Call it before a row.</summary>
-    internal void SurveyValues()
+    /// <param name="isForModel">Whether the job uses the schema's inputs and the filter. Otherwise see <see cref="FieldsInUtc"/>.</param>
+    internal void SurveyValues(bool isForModel = true)
     {
         var fields = Enumerable.Range(0, _parsers.Length).Where(field => _parsers[field] is NumberCells or DateCells);
-        _survey = new JobSurvey(this, fields);
+        _survey = new JobSurvey(this, fields) { IsForModel = isForModel };
     }
 
     /// <summary>Refuses a file that lacks a column. Violations in cells are only a warning to the owner.</summary>
@@ -282,7 +282,10 @@ public sealed class SchemaRows : IDisposable
         for (int field = 0; field < _parsers.Length; field++)
         {
             int column = _columns[field];
-            if (_parsers[field] is NumberCells && Doubts.OfMark(_table, column) is { } note)
+
+            // Under differential privacy, a bound that the analyst has chosen must not be compared with the rows.
+            double? maximum = Clamps || MappingOf(field).Converts ? null : Schema.Fields[field].Maximum;
+            if (_parsers[field] is NumberCells && Doubts.OfMark(_table, column, maximum) is { } note)
             {
                 yield return note;
             }
@@ -345,7 +348,7 @@ public sealed class SchemaRows : IDisposable
         if (!_hasBegun)
         {
             _survey?.Begin();
-            Warn(Warns ? AssumedPoints : []);
+            RequireKnownMarks();
         }
 
         _hasBegun = true;
@@ -390,6 +393,23 @@ public sealed class SchemaRows : IDisposable
 
         ApplyFilter();
         return true;
+    }
+
+    /// <summary>A silent reading without a survey makes no result, and lets the owner check a table whose mark is still open.</summary>
+    private void RequireKnownMarks()
+    {
+        if ((!Warns && _survey is null) || MarkNotes().FirstOrDefault() is not { } assumed)
+        {
+            return;
+        }
+
+        throw new MisfitException(
+            $"{_table.Path}: nothing shows whether the points in '{Misfit.Shown(assumed.Subject)}' separate decimals or thousands. "
+                + "Append ,decimal=point to the path for decimals, or ,decimal=comma for thousands."
+        )
+        {
+            Told = "its table has numbers whose decimal mark is unclear; its owner must state it with the table's option decimal",
+        };
     }
 
     private static bool IsOutOfBounds(SchemaField field, double value) => field.IsBelow(value) || field.IsAbove(value);

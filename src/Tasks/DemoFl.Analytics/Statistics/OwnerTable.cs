@@ -35,6 +35,9 @@ internal sealed class OwnerTable
     /// <summary>The person of each row; null if each row is a different person.</summary>
     public Persons? Persons { get; private set; }
 
+    /// <inheritdoc cref="SchemaRows.FieldsInUtc"/>
+    public int[] FieldsInUtc { get; private init; } = [];
+
     /// <summary>All rows by person; null like <see cref="Persons"/>.</summary>
     public PersonRows? ByPerson => field ??= Persons is null ? null : new PersonRows(Persons, All, RowHashes);
 
@@ -71,7 +74,7 @@ internal sealed class OwnerTable
             rows.Misfits.Add(MisfitKind.NoColumn, rows.Schema.Fields[target]);
         }
 
-        rows.SurveyValues();
+        rows.SurveyValues(isForModel: false);
         using var own = new RowBlocks(fields.Length);
         SchemaField[] keyed = [.. fields.Select(field => rows.Schema.Fields[field])];
         ulong?[][] firstCells = Array.ConvertAll(keyed, field => new ulong?[field.Levels.Length]);
@@ -110,7 +113,7 @@ internal sealed class OwnerTable
                 keyed[i] = keyed[i] with { Name = keys.Field, Levels = [.. labels.Select(label => keys.Labels[label])] };
             }
         });
-        var table = new OwnerTable(own.Count, salt);
+        var table = new OwnerTable(own.Count, salt) { FieldsInUtc = rows.FieldsInUtc };
         double[][] columns = own.ToColumns();
         if (rows.FindPersons() is { } persons)
         {

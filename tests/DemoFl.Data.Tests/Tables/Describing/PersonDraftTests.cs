@@ -56,7 +56,7 @@ public sealed class PersonDraftTests : FolderTests
     [InlineData("remark", "\u3000", 100, false)]
     [InlineData("income", "{0}000", 100, false)]
     [InlineData("seen", "19{0:D2}-01-01", 100, false)]
-    public void Describe_AnUnknownName_IsProposedOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
+    public void Describe_AnUnknownName_CountsOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
     {
         string path = Visits(name, format, values);
         bool Proposes(PersonChoice choice) =>
@@ -66,7 +66,8 @@ public sealed class PersonDraftTests : FolderTests
 
         Assert.Equal(isProposed, Proposes(PersonChoice.Undecided));
         Assert.False(Proposes(PersonChoice.EachRow));
-        Assert.Null(Find(path, PersonChoice.Undecided));
+        Assert.Equal(isProposed ? values : null, Find(path, PersonChoice.Undecided)?.Count);
+        Assert.Null(Find(path, PersonChoice.Undecided with { Denied = [name] }));
     }
 
     [Theory]

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace DemoFl.Tables.Tests.Values;
 
 /// <summary>A node tells its owner of values and settings that are valid, but probably not meant.</summary>
@@ -7,7 +9,6 @@ public sealed class DoubtTests : ValueTests
     [InlineData("'type': 'number'", "61|62|63|64|65|99", "has 99")]
     [InlineData("'type': 'number', 'unit': '%'", "0.1|0.25|0.4", "no value exceeds 1")]
     [InlineData("'type': 'date'", "2021-03-05|1900-01-01", "has 1900-01-01")]
-    [InlineData("'type': 'datetime'", "2021-03-05T23:30:00Z", "has a time zone")]
     public void Read_DoubtfulValues_WarnsUntilTheOwnerConfirmsThem(string field, string cells, string doubt)
     {
         string path = Column(cells, times: 5);
@@ -15,6 +16,58 @@ public sealed class DoubtTests : ValueTests
         Assert.True(Warns(path, field, "{}", doubt));
         Assert.Contains(TableCheck.Of(path, Schema(field)).Notes, note => note.Contains(doubt, StringComparison.Ordinal));
         Assert.False(Warns(path, field, "{'asWritten': true}"));
+    }
+
+    [Theory]
+    [InlineData("hour")]
+    [InlineData("weekday")]
+    public void Read_APartOfTimesInUtc_IsRefusedUntilTheOwnerConfirmsThem(string part)
+    {
+        string path = Column("2021-03-05T23:30:00Z", times: 5);
+        string field = $"'type': 'datetime', 'parts': ['{part}']";
+
+        var refusal = Assert.Throws<MisfitException>(() => Warns(path, field, "{}"));
+
+        Assert.Contains("'x' has times in UTC", refusal.Told, StringComparison.Ordinal);
+        Assert.Contains(TableCheck.Of(path, Schema(field)).Notes, note => note.Contains("has a time zone", StringComparison.Ordinal));
+        Assert.False(Warns(path, field, "{'asWritten': true}"));
+    }
+
+    [Fact]
+    public void Read_TimesInUtcUnderAnEpsilon_DecideNoRefusal()
+    {
+        string path = Column("2021-03-05T23:30:00Z", times: 5);
+        using var warnings = new OwnerWarnings(path);
+        using var rows = SchemaRows.Open(path, Schema("'type': 'datetime', 'parts': ['hour']"));
+        rows.Clamps = true;
+        rows.SurveyValues();
+
+        Assert.Equal(5, Count(rows));
+        Assert.True(warnings.Has("has times in UTC"));
+    }
+
+    [Theory]
+    [InlineData(';', "45.250|52.300", 100, true)]
+    [InlineData('\t', "45.250|52.300", 100, true)]
+    [InlineData(',', "45.250|52.300", 100_000, true)]
+    [InlineData(',', "980|1.250", 1_000, true)]
+    [InlineData(',', "45.250|52.300", 100, false)]
+    [InlineData(',', "2|1.125", 100, false)]
+    public void Read_APointThatMaySeparateThousands_IsRefusedOrSilent(char separator, string cells, int maximum, bool isRefused)
+    {
+        string[] written = cells.Split('|');
+        string path = Folder.Write("t.csv", Rows.Of($"x{separator}y", 2, i => $"{written[i]}{separator}{i}"));
+        var schema = Schema($"'type': 'number', 'constraints': {{'maximum': {maximum} }}");
+
+        Assert.Equal(isRefused, TableCheck.Of(path, schema).Notes.Any(note => note.Contains("decimal=", StringComparison.Ordinal)));
+        if (isRefused)
+        {
+            Assert.Contains("decimal=comma", Assert.Throws<MisfitException>(() => Read(path, schema)).Message, StringComparison.Ordinal);
+        }
+        else
+        {
+            Assert.Equal(written.Select(cell => double.Parse(cell, CultureInfo.InvariantCulture)), Read(path, schema));
+        }
     }
 
     [Fact]
@@ -31,6 +84,7 @@ public sealed class DoubtTests : ValueTests
     [InlineData("'type': 'date'", "2067-03-05")]
     [InlineData("'type': 'datetime'", "2021-01-05T23:30:00+00:00|2021-07-05T23:30:00+01:00")]
     [InlineData("'type': 'datetime'", "2021-03-05T00:00:00Z")]
+    [InlineData("'type': 'datetime', 'parts': ['day']", "2021-03-05T23:30:00Z")]
     public void Read_ValuesThatAreMeant_IsSilent(string field, string cells) => Assert.False(Warns(Column(cells, times: 5), field, "{}"));
 
     [Fact]

@@ -28,8 +28,9 @@ public sealed class NotationTests : FolderTests
     [InlineData("x;y\n1.304;a", 1304)]
     [InlineData("x;y\n2.000;a\n7;a", 2000, 7)]
     [InlineData("x;y\n2.000;a\n7.0;a", 2, 7)]
-    [InlineData("x,y\n2.000,a\n7,a", 2, 7)]
-    public void Read_PointInAnIntegerColumn_GroupsThousandsBetweenSemicolons(string table, params int[] expected) =>
+    [InlineData("x\ty\n2.000\ta\n7\ta", 2000, 7)]
+    [InlineData("x,y\n2.000,a\n7.000,a", 2, 7)]
+    public void Read_PointInAnIntegerColumn_GroupsThousandsUnlessCommasSeparateTheCells(string table, params int[] expected) =>
         Assert.Equal(expected.Select(value => (double)value), Read(Count, table));
 
     [Fact]
@@ -38,23 +39,6 @@ public sealed class NotationTests : FolderTests
         const string Question = "whose point could be a decimal or thousands separator; say decimal=comma or decimal=point.";
         Assert.EndsWith(Question, Refusal(Count, "x;y\n1.000;a\n2.000;a"), StringComparison.Ordinal);
         Assert.EndsWith(Question, Refusal(Amount, "x;y\n980;a\n1.304;a"), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Read_OnlyDoubtfulPointsBetweenSemicolons_Warns()
-    {
-        var warnings = new System.Collections.Concurrent.ConcurrentQueue<string>();
-        TableRead.Warned += warnings.Enqueue;
-        try
-        {
-            Assert.Equal([1.304], Read(Amount, "x;y\n1.304;a"));
-        }
-        finally
-        {
-            TableRead.Warned -= warnings.Enqueue;
-        }
-
-        Assert.Contains(warnings, w => w.StartsWith($"{Folder["table.csv"]}: 'x' has '1.304', read with", StringComparison.Ordinal));
     }
 
     private string Refusal(SchemaField field, string table) => Assert.Throws<InvalidDataException>(() => Read(field, table)).Message;

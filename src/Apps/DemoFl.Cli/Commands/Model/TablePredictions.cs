@@ -177,7 +177,7 @@ internal static class TablePredictions
         var gap = ModelCodes.RowsWithoutInputs.Of($"{rowsAre} no value that the model uses. Such rows get a prediction too.");
         Diagnostic[] gaps = empty == 0 ? [] : [gap];
         Diagnostic[] ofModel = [.. rows.Misfits.PredictionWarnings, .. gaps, .. others];
-        Diagnostic[] ofTable = [.. rows.AssumedPoints, .. rows.RowNotes()];
+        Diagnostic[] ofTable = [.. rows.RowNotes()];
         DiagnosticSink.Report(ofModel);
 
         // The reader reports skipped rows only at the table's end, which a single prediction does not reach.
