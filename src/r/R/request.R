@@ -202,7 +202,7 @@ filled_value <- function(value, key, scope) {
     return(fill_formula(value, scope))
   }
   expression <- if (is_call(value, "~")) value[[2]] else value
-  is_variable <- key %in% c("by", "columns", "complete", "competing", "outcome", "impute")
+  is_variable <- key %in% c("by", "columns", "complete", "competing", "censoring", "outcome", "impute")
   call("~", if (is_variable) fill_variable(expression, scope) else fill_expression(expression, scope))
 }
 

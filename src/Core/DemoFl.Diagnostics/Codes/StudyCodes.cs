@@ -87,14 +87,17 @@ internal static class StudyCodes
     public static readonly DiagnosticCode GroupMostlyMissing = new(
         "group-mostly-missing",
         Analyst,
-        "Missing values remove all or nearly all rows of one outcome, of one group, or that are censored, and far fewer of the others.",
-        "Leave out the column that those rows lack. If its blank stands for a known value, supply that with `ifelse(missing(x), ...)`."
+        "In a stored result, missing values have removed all or nearly all rows of one outcome, of one group, or that are censored. A new "
+            + "job is refused if that changes its result.",
+        "Leave out the column that those rows lack. If its blank stands for a known value, supply that with `ifelse(missing(x), ...)`. "
+            + "To study only the other rows, filter with `not missing(x)`."
     );
 
     public static readonly DiagnosticCode EventOftenMissing = new(
         "event-often-missing",
         Analyst,
-        "Many rows are left out because their event is missing, and a blank may mean that there was none, as a blank cause of death does.",
+        "A stored result leaves out many rows because their event is missing, and a blank may mean that there was none, as a blank cause "
+            + "of death does. A new job is refused.",
         "If it does, write the event with `%in%`, which is false for a blank. If not, filter those rows out with `not missing(x)`."
     );
 
@@ -213,8 +216,9 @@ internal static class StudyCodes
     public static readonly DiagnosticCode EventAssumed = new(
         "event-assumed",
         Analyst,
-        "The event of a binary outcome was chosen only by the categories' order, or by their words against that order.",
-        "Name the event, as in `status == \"dead\"`."
+        "A regression's event is the second category of the schema's target, whose question about that is still open. The result is that "
+            + "of the event which it names. Any other job whose event is unclear is refused.",
+        "Answer the schema's question, or name the event, as in `status == \"dead\"`."
     );
 
     public static readonly DiagnosticCode WeightsNotRounded = new(
@@ -350,8 +354,8 @@ internal static class StudyCodes
     public static readonly DiagnosticCode UnitInOneSchema = new(
         "unit-in-one-schema",
         Analyst,
-        "Only one of the job's and the validated model's schemas gives a column a unit. If they mean different units, the predictions are "
-            + "wrong.",
+        "In a stored validation, only one of the job's and the model's schemas gives a column a unit. If they mean different units, the "
+            + "predictions are wrong. A new job is refused.",
         "Check the unit, and make the column's `unit` in the job's schema as in the model's."
     );
 

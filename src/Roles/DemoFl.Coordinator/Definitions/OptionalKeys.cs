@@ -9,6 +9,7 @@ internal static class OptionalKeys
         ["by-site"] = "false",
         ["call-deadline"] = "1h",
         ["candidates"] = "none",
+        ["censoring"] = "none",
         ["code"] = "none",
         ["competing"] = "none",
         ["curves"] = "false",

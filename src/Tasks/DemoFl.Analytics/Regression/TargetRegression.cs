@@ -113,7 +113,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         Refuse(scales.Refusal);
         long sitesWithRows = _plan.Screening.Sites - scales.EmptySites;
         SitesWithRows.Check(study, sitesWithRows);
-        await MissingRows.WarnAsync(study, _plan.IncompleteCount);
+        await MissingRows.CheckAsync(study, _plan.IncompleteCount);
         var fit = scales.Begin();
         await NewtonRounds.IterateAsync(study, [fit], scales.SumsOf);
         var regression = Regression.Of(scales, fit);

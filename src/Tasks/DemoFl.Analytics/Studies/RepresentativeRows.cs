@@ -63,7 +63,7 @@ internal sealed class RepresentativeRows(Analysis analysis)
                 return null;
             }
 
-            rows = [.. rows.SelectMany(_ => values.Append(double.NaN), (row, value) => With(row, field, value))];
+            rows = [.. rows.SelectMany(_ => values.Append(double.NaN), (row, value) => SyntheticRows.With(row, field, value))];
         }
 
         return rows;
@@ -92,13 +92,6 @@ internal sealed class RepresentativeRows(Analysis analysis)
         return For([.. compared, .. filters])?.Where(Passes);
 
         bool Passes(double[] row) => Array.TrueForAll(filters, part => part.Expression.Evaluate(row) == 1);
-    }
-
-    private static double[] With(double[] row, int field, double value)
-    {
-        double[] copy = [.. row];
-        copy[field] = value;
-        return copy;
     }
 
     private static double[]? ValuesOf(SchemaField field, ProbedExpression[] readers)

@@ -254,6 +254,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         ExactGroup.Require(order, parties, question.MinRows, minRows);
 
         var snapshot = _snapshot?.Question == question ? _snapshot : ReadTable(order, study, cancellation);
+        if (snapshot.Selection is null)
+        {
+            SiteValueCheck.Require(study, snapshot.Table);
+        }
+
         var log = snapshot.Log;
         var selection = study.Analysis.Select(study, snapshot.Table, log, order, snapshot.Selection);
         selection = selection with { Query = WithWeights(selection.Query, study, snapshot.Selection?.Query) };

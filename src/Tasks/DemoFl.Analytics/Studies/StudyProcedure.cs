@@ -52,7 +52,7 @@ internal static class StudyProcedure
         };
     }
 
-    /// <summary>Checks the cohort, and warns of the rows that it leaves out. Returns the study with its persons.</summary>
+    /// <summary>Checks the cohort, and the rows that it leaves out. Returns the study with its persons.</summary>
     private static async Task<Study> PrepareAsync(Study study)
     {
         var counts = study.Counts;
@@ -70,7 +70,7 @@ internal static class StudyProcedure
         study = study.With(await RepeatedRows.CountPersonsAsync(study.Sums, counts));
         study = await RepeatedRows.CheckAsync(study);
         await UndefinedRows.WarnAsync(study);
-        await MissingRows.WarnAsync(study, counts.Missing.Rows);
+        await MissingRows.CheckAsync(study, counts.Missing.Rows);
         return study;
     }
 
@@ -100,11 +100,13 @@ internal static class StudyProcedure
             details["treated"] = propensity.Treated;
         }
 
+        string[] ofCensoring = question.Censoring is { } censoring ? [$"Rows with {censoring} were taken as censored"] : [];
         return result with
         {
+            Methods = [.. result.Methods, .. ofCensoring],
             Tables = [.. result.Tables.Select(table => WithProvenance(table, study))],
             Diagnostics = [.. study.Diagnostics.WithoutRepeats()],
-            Notes = [.. study.Weighting?.Notes ?? [], .. result.Notes, NoteOnRows(study)],
+            Notes = [.. study.Weighting?.Notes ?? [], .. result.Notes, .. ofCensoring.Select(text => $"{text}."), NoteOnRows(study)],
         };
     }
 

@@ -25,6 +25,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public bool HazardRatio { get; init; }
 
     public string? Competing { get; init; }
+    public string? Censoring { get; init; }
 
     /// <summary>Null for the level's own curves: merged ones at strict, and otherwise exact ones.</summary>
     public bool? ExactCurves { get; init; }
@@ -82,7 +83,8 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
 
     /// <summary>The keys that hold formulas or expressions.</summary>
     [JsonIgnore]
-    public string?[] Expressions => [Where, Derive, Complete, Formula, Weights, Columns, By, Competing, Propensity, Score, Outcome];
+    public string?[] Expressions =>
+        [Where, Derive, Complete, Formula, Weights, Columns, By, Competing, Censoring, Propensity, Score, Outcome];
 
     public static string SubjectOf(string task, bool isStrict) => $"{task}-{(isStrict ? "strict" : "audited")}";
 
@@ -104,6 +106,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("times", Times),
             ("hazard-ratio", HazardRatio ? "true" : null),
             ("competing", Competing),
+            ("censoring", Censoring),
             ("exact-curves", ExactCurves is { } isExact ? $"{isExact}".ToLowerInvariant() : null),
             ("rmean", Rmean),
             ("at", At),

@@ -175,6 +175,7 @@ test_that("a function of the session that hides a usual one is refused, unless i
 })
 
 test_that("a frame that orders a factor otherwise than the schema is refused, and text follows the schema", {
+  schema <- suppressWarnings(draft_schema(sites, target = "arm"))
   ask <- function(recode) {
     frames <- lapply(sites, function(rows) replace(rows, "arm", list(recode(rows$arm))))
     suppressWarnings(rehearse(frames, task = "regression", schema = schema, formula = arm ~ age, progress = FALSE))

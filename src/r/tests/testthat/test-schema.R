@@ -87,7 +87,7 @@ test_that("in the C locale, models of such columns equal R's, and a frame with a
   })
   formula_of <- function(text) suppressWarnings(as.formula(text))
   study <- suppressWarnings(rehearse(reordered, task = "study", schema = schema, progress = FALSE, questions = list(
-    logistic = list(task = "regression", formula = survived ~ code + sex + smoker + age + visit.factor),
+    logistic = list(task = "regression", formula = survived == "no" ~ code + sex + smoker + age + visit.factor),
     linear = list(
       task = "regression", formula = formula_of("mass ~ `gr\u00f6\u00dfe` + ville + `\u00e9lev\u00e9`"),
       derive = stats::setNames(list(formula_of("~ `gr\u00f6\u00dfe` > 170")), "\u00e9lev\u00e9")

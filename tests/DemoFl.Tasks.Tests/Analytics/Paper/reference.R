@@ -107,8 +107,8 @@ models <- function(d) {
   question <- "cox | formula=Surv(time, status == 1) ~ arm + age + stage | times=20,40"
   varying <- "cox | formula=Surv(time, status == 1) ~ tt(arm) + age | periods=20,40"
   c(
-    block(paste(question, "| at=arm"), estimates(cox), risk_lines(standardised(cox, d, arms))),
-    block(paste(question, "| at=arm; age = 70; stage = 'II'"), risk_lines(standardised(cox, d, profiles))),
+    block(paste(question, "| at=arm | censoring=status == 2"), estimates(cox), risk_lines(standardised(cox, d, arms))),
+    block(paste(question, "| at=arm; age = 70; stage = 'II' | censoring=status == 2"), risk_lines(standardised(cox, d, profiles))),
     block(paste(question, "| at=arm | competing=status == 2"), estimates(gray), risk_lines(standardised(gray, d, arms))),
     block(varying, estimates(periods), line("", "logLikelihood", logLik(periods)),
       line("periods", "chi-squared", t(differences) %*% solve(contrast %*% vcov(periods) %*% t(contrast), differences))),
@@ -129,7 +129,7 @@ jackknifed <- function(d) {
     block(paste("cox | formula=Surv(time, status == 1) ~ arm + age | times=20,40 | at=arm | weights=w", keys), risk_lines(risks, errors))
   }
   c(
-    answer("", function(weights) {
+    answer("| censoring=status == 2", function(weights) {
       coxph(Surv(time, status == 1) ~ arm + age + strata(site), d, weights = weights, robust = FALSE, control = tight, model = TRUE)
     }),
     answer("| competing=status == 2", function(weights) {
@@ -146,8 +146,8 @@ of_risk_regression <- function(d) {
   fit <- coxph(Surv(time, event) ~ arm + age + stage + strata(site), d, control = tight, x = TRUE)
   effect <- riskRegression::ate(fit, treatment = "arm", data = d, times = times, cause = 1, verbose = FALSE)
   risks <- effect$meanRisk[order(effect$meanRisk$treatment), ]
-  block("cox | formula=Surv(t, status == 1) ~ arm + age + stage | derive=t = time - 1 + untied | times=20,40 | at=arm",
-    risk_lines(risks$estimate, c(risks$se, effect$diffRisk$se)))
+  question <- "cox | formula=Surv(t, status == 1) ~ arm + age + stage | derive=t = time - 1 + untied | times=20,40 | at=arm"
+  block(paste(question, "| censoring=status == 2"), risk_lines(risks$estimate, c(risks$se, effect$diffRisk$se)))
 }
 
 for (name in arguments[-1]) {

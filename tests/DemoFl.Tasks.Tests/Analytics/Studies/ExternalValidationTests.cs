@@ -51,6 +51,7 @@ public sealed class ExternalValidationTests : InMemoryFolderTests
     /// <summary>With another name for the censored rows, only the events would remain.</summary>
     [Theory]
     [InlineData(Cox, "alive", "living", "the model's outcome has the category 'alive', and the schema has 'living'")]
+    [InlineData(Logistic, ", \"unit\": \"kg\"", "", "Only the model's schema gives 'weight' a unit, 'kg'")]
     [InlineData(Logistic, "kg", "lb", "the model needs the unit 'kg' here, not 'lb'")]
     [InlineData("regression | formula=time ~ weight", "days", "weeks", "the model needs the unit 'days' here, not 'weeks'")]
     public async Task Validate_AnotherUnitOrNameOfTheOutcome_IsRefused(string fit, string text, string replacement, string reason)
@@ -68,18 +69,6 @@ public sealed class ExternalValidationTests : InMemoryFolderTests
             (await ValidateAsync(Cox)).Column("measures", "estimate"),
             (await ValidateAsync(Cox, text, replacement)).Column("measures", "estimate")
         );
-
-    [Fact]
-    public async Task Validate_AUnitInOnlyOneSchema_Warns()
-    {
-        var result = await ValidateAsync(Logistic, ", \"unit\": \"kg\"", "");
-
-        Assert.StartsWith(
-            "Only the model's schema gives 'weight' a unit, 'kg'",
-            Assert.Single(result.Diagnostics.WarningTexts()),
-            StringComparison.Ordinal
-        );
-    }
 
     /// <summary>Fits a model, and validates it on the same rows after replacing a text in the schema and the tables.</summary>
     private async Task<TaskResult> ValidateAsync(string fit, string text = "kg", string replacement = "kg", string keys = "")

@@ -15,7 +15,8 @@ public sealed class FigureTests : InMemoryFolderTests
 {
     private const string Long = "Trastuzumab deruxtecan with pertuzumab, after at least two earlier lines of therapy";
     private const string Cox = "cox | formula=Surv(days, status == 'dead') ~ ";
-    private const string Curves = "survival | formula=Surv(days, status == 'dead') ~ ";
+    private const string Curves = "survival | censoring=status == 'ltx' | formula=Surv(days, status == 'dead') ~ ";
+    private const string Causes = "survival | formula=Surv(days, status == 'dead') ~ ";
 
     private const string Schema = $$"""
         {"fields": [
@@ -43,7 +44,7 @@ public sealed class FigureTests : InMemoryFolderTests
     [InlineData(Curves + "I(age %in% 50:52)", "Age (years) other 50 or 51 or 52")]
     [InlineData(Cox + "I(age in [50, 51, 52])", "Age (years) other reference 50 or 51 or 52")]
     [InlineData(Curves + "I(region in ['r1', 'r2']) | where=region in ['r1', 'r2', 'r3']", "region r3 r1 or r2")]
-    [InlineData(Curves + "arm | competing=status == 'ltx'", $"{Long}: Liver transplant", "Usual care: Death")]
+    [InlineData(Causes + "arm | competing=status == 'ltx'", $"{Long}: Liver transplant", "Usual care: Death")]
     [InlineData(Cox + "I(arm == 'b') * age + region", $"Usual care reference {Long}", "interaction of Treatment and Age (years): p")]
     [InlineData(Cox + "arm + age + strata(site)", "adjusted for the other terms; stratified by site", "Heterogeneity between sites")]
     [InlineData("regression | formula=age ~ arm | propensity=arm ~ days", "Not adjusted for covariates; weighted by the propensity score")]
@@ -80,7 +81,7 @@ public sealed class FigureTests : InMemoryFolderTests
 
     [Theory]
     [InlineData(Curves + "arm | propensity=arm == 'a' ~ age", "Treatment: Usual care")]
-    [InlineData(Curves + "arm | competing=status == 'ltx' | propensity=arm != 'a' ~ age", $"Treatment: {Long}")]
+    [InlineData(Causes + "arm | competing=status == 'ltx' | propensity=arm != 'a' ~ age", $"Treatment: {Long}")]
     [InlineData(Cox + "arm | by-site=true | propensity=arm == 'b' ~ age", $"Treatment: {Long}")]
     [InlineData(Cox + "ifelse(age > 59, 1, 0) | propensity=ifelse(age > 59, 1, 0) ~ arm", "ifelse(age > 59, 1, 0) = 1")]
     public async Task Figures_OfTheEffectInTheTreated_NameTheirGroup(string question, string group)
@@ -96,7 +97,7 @@ public sealed class FigureTests : InMemoryFolderTests
     [Fact]
     public async Task Incidence_EachCause_HasAFileOfItsOwn()
     {
-        var files = RunResults.FilesOf("", await AskAsync($"{Curves}arm | competing=status != 'alive'")).ToDictionary();
+        var files = RunResults.FilesOf("", await AskAsync($"{Causes}arm | competing=status != 'alive'")).ToDictionary();
 
         AssertShows(files["result-cause-1-figure.svg"], "Cumulative incidence of Death", "cause-specific hazard");
         AssertShows(files["result-cause-2-figure.svg"], "Cumulative incidence of Liver transplant", Long);

@@ -1,15 +1,17 @@
+using System.Text.RegularExpressions;
 using DemoFl.Analytics.Studies;
 using DemoFl.Analytics.Tests.Levels;
 using DemoFl.Reporting;
 
 namespace DemoFl.Analytics.Tests.Studies;
 
-/// <summary>Each way of losing an outcome or a group is warned of, its remedy restores the rows, and random gaps are no finding.</summary>
+/// <summary>Each way of losing an outcome or a group is refused, its remedy restores the rows, and random gaps are no finding.</summary>
 [Slow]
 public sealed class MissingRowsTests : InMemoryFolderTests
 {
     private const string Group = "group-mostly-missing";
     private const string Event = "event-often-missing";
+    private const string Refusal = "leaving out the incomplete rows would change the result";
 
     private const string Schema = """
         {"target": "died", "fields": [
@@ -22,30 +24,25 @@ public sealed class MissingRowsTests : InMemoryFolderTests
     private Hospitals Sites => field ??= new(Folder, Schema, [TableOf(1), TableOf(2), TableOf(3)]) { IsAudited = true };
 
     [Theory]
-    [InlineData("survival | formula=Surv(until_death, died) ~ 1", Group, "censored rows")]
-    [InlineData("cox | formula=Surv(days, died) ~ arm + late", Group, "censored rows")]
-    [InlineData("cox | formula=Surv(days, died) ~ arm | where=cause != 'tumour'", Group, "a column of the filter")]
-    [InlineData("survival | formula=Surv(until_death, cause %in% 'heart') ~ 1 | competing=cause %in% 'tumour'", Group, "censored rows")]
-    [InlineData("cox | formula=Surv(days, died) ~ arm + dose", Group, "'arm' is c")]
-    [InlineData("table-one | by=arm | columns=days | complete=dose", Group, "'arm' is c")]
-    [InlineData("regression | formula=died ~ late", Group, "'died' is no")]
-    [InlineData("regression | columns=late", Group, "'died' is no")]
-    [InlineData("validate | score=late | score-type=points | outcome=died", Group, "'died' is no")]
-    [InlineData("cox | formula=Surv(days, cause == 'heart') ~ arm", Event, "(cause == 'heart') %in% TRUE")]
-    [InlineData("regression | formula=cause in ['heart'] ~ arm", Event, "%in% TRUE")]
-    public async Task Ask_MissingValuesRemoveAGroup_Warns(string job, string code, string words)
-    {
-        var warning = Assert.Single(FindingsOf(await Sites.AskAsync($"{job} | level=audited")));
-
-        Assert.Equal(code, warning.Code);
-        Assert.Contains(words, warning.Text, StringComparison.Ordinal);
-    }
+    [InlineData("survival | formula=Surv(until_death, died) ~ 1", "censored rows")]
+    [InlineData("cox | formula=Surv(days, died) ~ arm + late", "censored rows")]
+    [InlineData("cox | formula=Surv(days, died) ~ arm | where=cause != 'tumour'", "a column of the filter")]
+    [InlineData("survival | formula=Surv(until_death, cause %in% 'heart') ~ 1 | competing=cause %in% 'tumour'", "censored rows")]
+    [InlineData("cox | formula=Surv(days, died) ~ arm + dose", "'arm' is c")]
+    [InlineData("table-one | by=arm | columns=days | complete=dose", "'arm' is c")]
+    [InlineData("regression | formula=died ~ late", "'died' is no")]
+    [InlineData("regression | columns=late", "'died' is no")]
+    [InlineData("validate | score=late | score-type=points | outcome=died", "'died' is no")]
+    [InlineData("cox | formula=Surv(days, cause == 'heart') ~ arm", "(cause == 'heart') %in% TRUE")]
+    [InlineData("regression | formula=cause in ['heart'] ~ arm", "%in% TRUE")]
+    public async Task Ask_MissingValuesRemoveAGroup_IsRefused(string job, string words) =>
+        Assert.Matches($"{Refusal}.*{Regex.Escape(words)}", await Sites.RefusalAsync($"{job} | level=audited"));
 
     [Theory]
     [InlineData("survival | formula=Surv(until_death, died) ~ 1", "censored rows")]
     [InlineData("regression | columns=arm,dose", "'arm' is c")]
-    public async Task Ask_AtStrict_WarnsToo(string job, string words) =>
-        Assert.Contains(words, Assert.Single(FindingsOf(await Sites.AskAsync(job))).Text, StringComparison.Ordinal);
+    public async Task Ask_AtStrict_IsRefusedToo(string job, string words) =>
+        Assert.Matches($"{Refusal}.*{words}", await Sites.RefusalAsync(job));
 
     [Theory]
     [InlineData("cox | formula=Surv(ifelse(missing(until_death), days, until_death), died) ~ arm")]
@@ -67,6 +64,8 @@ public sealed class MissingRowsTests : InMemoryFolderTests
     [InlineData("cox | formula=Surv(days, status == 'dead') ~ arm | level=audited")]
     [InlineData("cox | formula=Surv(days, died) ~ arm | where=cause %in% 'heart' | level=audited")]
     [InlineData("regression | formula=days ~ dose | level=audited")]
+    [InlineData("cox | formula=Surv(days, died) ~ arm + dose | where=not missing(dose) | level=audited")]
+    [InlineData("regression | formula=days ~ died + late | level=audited")]
     public async Task Ask_RandomGapsOrADeliberateSubgroup_HasNoFinding(string job) => Assert.Empty(FindingsOf(await Sites.AskAsync(job)));
 
     [Fact]
@@ -83,38 +82,55 @@ public sealed class MissingRowsTests : InMemoryFolderTests
     }
 
     [Fact]
-    public async Task Ask_AnOutcomeIsGoneAltogether_TheRefusalSaysWhy() =>
-        Assert.Matches(
-            "too few rows differ.*rows in which 'died' is no",
-            await Sites.RefusalAsync("regression | formula=died ~ until_death | level=audited")
-        );
+    public async Task Ask_FewSurvivorsLackACause_IsRefused()
+    {
+        Sites.Rows.ForEach(rows => rows.RemoveAll(row => row.Contains("false", StringComparison.Ordinal) && row[2] != '1'));
+
+        string refusal = await Sites.RefusalAsync("survival | formula=Surv(days, cause == 'heart') ~ 1 | level=audited");
+
+        Assert.Matches($"{Refusal}.*%in% TRUE", refusal);
+    }
+
+    [Fact]
+    public async Task Result_StoredWithAWarning_KeepsItsNumbersAndTheWarning()
+    {
+        const string Job = "cox | formula=Surv(days, died) ~ arm + sparse | level=audited";
+        var result = await Sites.AskAsync(Job);
+        var stored = StudyState.In(File.ReadAllBytes(Folder["last.state"]));
+        stored.Sums[3][0] = 1;
+
+        var opened = Sites.ResultOf(Sites.ValuesOf(Job), stored.ToState());
+
+        Assert.Equal(result.Column("coefficients", "coefficient"), opened.Column("coefficients", "coefficient"));
+        Assert.Equal(Group, Assert.Single(FindingsOf(opened)).Code);
+    }
 
     [Theory]
     [InlineData(9, false)]
     [InlineData(10, true)]
-    public async Task Ask_ASmallGroupIsLost_StoresOnlyAVerdictOnTenOrMore(int lost, bool isWarned)
+    public async Task Ask_ASmallGroupIsLost_StoresOnlyAVerdictOnTenOrMore(int lost, bool isRefused)
     {
         // Arm c has only these rows, and 30 other rows lack the dose too.
         Sites.Rows.ForEach(rows => rows.RemoveAll(row => row.StartsWith('c')));
         Sites.Rows[0].AddRange(Enumerable.Range(1, lost).Select(days => $"c,{days},true,,,,,,"));
         Sites.Rows[1].AddRange(Enumerable.Range(1, 30).Select(days => $"a,{days},false,,,,,,"));
 
-        var result = await Sites.AskAsync("regression | formula=days ~ arm + dose | level=audited");
+        var refusal = await Record.ExceptionAsync(() => Sites.AskAsync("regression | formula=days ~ arm + dose | level=audited"));
 
-        Assert.Equal(isWarned, FindingsOf(result).Any());
+        Assert.Equal(isRefused, refusal is not null);
         double[] stored = StudyState.In(Sites.Seen[^1].State.Content).Sums[3];
-        Assert.Equal([0, 0, isWarned ? 1 : 0, 0, 0, 0, 0, 0], stored);
+        Assert.Equal([0, 0, isRefused ? 2 : 0, 0, 0, 0, 0, 0], stored);
     }
 
     [Fact]
     public async Task Ask_AtStrict_SendsNoisyCountsThatRepeatingDoesNotRedraw()
     {
         const string Job = "survival | formula=Surv(until_death, died) ~ arm";
-        await Sites.AskAsync(Job);
+        await Sites.RefusalAsync(Job);
         long[] first = Sites.Seen[3].Sum;
-        await Sites.AskAsync(Job);
+        await Sites.RefusalAsync(Job);
         long[] again = Sites.Seen[3].Sum;
-        await Sites.AskAsync($"{Job} | level=audited");
+        await Sites.RefusalAsync($"{Job} | level=audited");
 
         Assert.Equal(first, again);
         Assert.Equal(first.Length, Sites.Seen[3].Sum.Length);

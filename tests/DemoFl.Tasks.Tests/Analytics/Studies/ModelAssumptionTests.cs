@@ -121,19 +121,6 @@ public sealed class ModelAssumptionTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("status == 'cancer'", true)]
-    [InlineData("ill and status == 'cancer'", true)]
-    [InlineData("days == 2", true)]
-    [InlineData("status != 'alive'", false)]
-    [InlineData("ill == 1", false)]
-    public async Task Survival_OfOneOutcomeAmongSeveral_SaysThatItOverstatesTheRisk(string happened, bool says)
-    {
-        var result = await AskAsync($"survival | formula=Surv(left, {happened}) ~ 1");
-
-        Assert.Equal(says, result.ToText().Contains("overstates", StringComparison.Ordinal));
-    }
-
-    [Theory]
     [InlineData("level=strict")]
     [InlineData("level=audited | propensity=smoker ~ entered")]
     public async Task TableOne_ARareYesOrNo_IsSuppressed(string keys)

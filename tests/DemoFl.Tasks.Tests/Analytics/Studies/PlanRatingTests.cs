@@ -69,7 +69,7 @@ public sealed class PlanRatingTests : InMemoryFolderTests
     public void Request_UnstratifiedHazardRatio_SaysThatACurveCanBeTheSitesOwn() =>
         Assert.Contains(
             "If only your site has a group",
-            WorstOf("survival, formula: \"Surv(y, sex) ~ job\", hazard-ratio: true").Text,
+            WorstOf("survival, formula: \"Surv(y, sex == 'm') ~ job\", hazard-ratio: true").Text,
             StringComparison.Ordinal
         );
 

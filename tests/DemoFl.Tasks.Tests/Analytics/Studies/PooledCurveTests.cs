@@ -176,7 +176,7 @@ public sealed class PooledCurveTests : InMemoryFolderTests
         var sites = new PlannedSites(Folder);
         const string Plan = """
             sites: [north, east, south, west]
-            questions: {a: {task: survival, formula: 'Surv(y, sex) ~ 1', exact-curves: false}}
+            questions: {a: {task: survival, formula: "Surv(y, sex == 'm') ~ 1", exact-curves: false}}
             """;
         sites.Decide(Plan);
         sites.Tamper = state =>

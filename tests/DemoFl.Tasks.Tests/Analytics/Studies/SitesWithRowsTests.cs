@@ -101,7 +101,7 @@ public sealed class SitesWithRowsTests : InMemoryFolderTests
         var sink = new DiagnosticSink(_ => { });
         DiagnosticSink.Current = sink;
 
-        var result = await sites.AskAsync("regression formula=sex~age+strata(site) level=audited");
+        var result = await sites.AskAsync("regression formula=sex=='m'~age+strata(site) level=audited");
 
         var finding = Assert.Single(sink.All, diagnostic => diagnostic.Is(StudyCodes.SiteAddsNothing));
         Assert.Equal(DiagnosticAudience.Owner, finding.Audience);

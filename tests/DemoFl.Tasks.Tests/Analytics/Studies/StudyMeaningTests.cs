@@ -56,7 +56,7 @@ public sealed class StudyMeaningTests : InMemoryFolderTests
 
         Assert.Equal(Share(row => row.Contains("LIVING", StringComparison.Ordinal)), result.Column("times", "survival")[0], 12);
         Assert.Contains("(event: status = DECEASED)", result.Title, StringComparison.Ordinal);
-        Assert.Contains("by its words", Assert.Single(result.Diagnostics.WarningTexts()), StringComparison.Ordinal);
+        Assert.Empty(result.Diagnostics.WarningTexts());
     }
 
     [Fact]
@@ -85,14 +85,37 @@ public sealed class StudyMeaningTests : InMemoryFolderTests
     }
 
     [Theory]
-    [InlineData("cox | formula=Surv(years, code) ~ arm", "code = y, only because")]
-    [InlineData("regression | formula=status ~ arm", "status = LIVING, only because")]
     [InlineData("regression | formula=years ~ dose", "Is 0 a dose?")]
     [InlineData("regression | formula=years ~ log(years - 1)", "undefined in 90 rows")]
     [InlineData("table-one | columns=cut(years, [1, 3, 4])", "undefined in 330 rows")]
     [InlineData("table-one | by=arm | columns=ifelse(arm == '1', 1, 0) > 0", "is infinite")]
     public async Task Ask_WithADoubt_Warns(string question, string warning) =>
         Assert.Contains(warning, Assert.Single((await AskAsync(question)).Diagnostics.WarningTexts()), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("cox | formula=Surv(years, code) ~ arm", "code = y, only because")]
+    [InlineData("survival | formula=Surv(years, status) ~ 1 | competing=code", "code = y, only because")]
+    [InlineData("regression | formula=code ~ arm", "code = y, only because")]
+    [InlineData("regression | formula=status ~ arm", "status = LIVING, only because")]
+    [InlineData("validate | formula=status ~ arm", "status = LIVING, only because")]
+    [InlineData("validate | score=years | score-type=points | outcome=code", "code = y, only because")]
+    public async Task Ask_AnEventThatOnlyTheOrderChooses_IsRefused(string question, string cause) =>
+        Assert.Contains(cause, (await Assert.ThrowsAnyAsync<FormatException>(() => AskAsync(question))).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData(", \"question\": \"Is 'y' the event?\"", true)]
+    public async Task Regression_OfTheTarget_TakesItsSecondCategoryAndWarnsWhileThatIsOpen(string question, bool warns)
+    {
+        var named = await AskAsync("regression | formula=code == 'y' ~ years");
+        string ofTarget = Schema.Replace("""["x", "y"]""", $"""["x", "y"]{question}""", StringComparison.Ordinal);
+        Folder.Write("schema.json", ofTarget.Insert(1, "\"target\": \"code\", "));
+
+        var result = await AskAsync("regression | formula=code ~ years");
+
+        Assert.Equal(named.Column("coefficients", "coefficient"), result.Column("coefficients", "coefficient"));
+        Assert.Equal(warns, result.Diagnostics.Any(found => found.Is(StudyCodes.EventAssumed)));
+    }
 
     [Fact]
     public async Task Regression_ARowThatDominatesOnlyItsSite_HasThePooledRobustError()

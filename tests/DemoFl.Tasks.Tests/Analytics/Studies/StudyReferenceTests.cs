@@ -49,7 +49,10 @@ public sealed class StudyReferenceTests : InMemoryFolderTests
     [InlineData("cox | formula=Surv(time - 5, died) ~ arm", "negative values")]
     [InlineData("cox | formula=Surv(time, died) ~ I(died == 1)", "separates the outcome")]
     [InlineData("survival | formula=Surv(time, died) ~ arm | hazard-ratio=true | step=5", "the step 5 misses some")]
-    [InlineData("survival | formula=Surv(time, died == 1 and arm == 'a') ~ arm | hazard-ratio=true", "'b' has no event")]
+    [InlineData(
+        "survival | formula=Surv(time, died == 1 and arm == 'a') ~ arm | hazard-ratio=true | censoring=arm != 'a'",
+        "'b' has no event"
+    )]
     [InlineData("survival | formula=Surv(time, died) ~ arm | competing=age == 40", "too few events of 'age == 40'")]
     [InlineData("survival | formula=Surv(time, died) ~ arm | competing=w", "values other than 0 and 1")]
     [InlineData("survival | formula=Surv(time, died + 1) ~ arm", "values other than 0 and 1")]

@@ -17,7 +17,7 @@ public sealed class InformingSitesTests : InMemoryFolderTests
     [InlineData("regression | formula=y ~ job * sex + strata(site)", "clerk,f", "job[T.cook]:sex[T.m]")]
     public async Task Model_OneSiteAloneHasSomeRows_IsRefusedAtStrictAndOtherwiseWarns(string question, string rows, string term)
     {
-        var sites = OnlyFirstHas(new Hospitals(Folder, rows: 360), rows);
+        var sites = OnlyFirstHas(WithMenAsEvents(new Hospitals(Folder, rows: 360)), rows);
 
         Assert.Contains("only 1 of the 3 sites", await sites.RefusalAsync(question), StringComparison.Ordinal);
         var result = await sites.AskAsync($"{question} | level=audited");
@@ -28,7 +28,7 @@ public sealed class InformingSitesTests : InMemoryFolderTests
     [Fact]
     public async Task LogRank_AllEventsAtOneSite_IsWithheldAtStrict()
     {
-        var result = await OnlyFirstHas(new Hospitals(Folder), ",m,").AskAsync("survival | formula=Surv(y, sex) ~ job");
+        var result = await OnlyFirstHas(WithMenAsEvents(new Hospitals(Folder)), ",m,").AskAsync("survival | formula=Surv(y, sex) ~ job");
 
         Assert.Equal([double.NaN], result.Column("tests", "statistic"));
         Assert.Contains(result.Diagnostics, found => found.Code == "few-sites-inform");
@@ -82,6 +82,13 @@ public sealed class InformingSitesTests : InMemoryFolderTests
         Assert.Contains("If only your site has a group", pooled.Summary!.Worst.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("fail", sites.Request(External, 0).Summary!.Also, StringComparison.Ordinal);
         Assert.Contains("Sites with rows: 3 for f, 1 for m", (await sites.RunAsync(External)).ToText(), StringComparison.Ordinal);
+    }
+
+    /// <summary>Level strict takes no condition as an event, so the schema declares the order of the sexes.</summary>
+    private Hospitals WithMenAsEvents(Hospitals sites)
+    {
+        Folder.Write("schema.json", Hospitals.Schema.Replace("\"m\"]", "\"m\"], \"categoriesOrdered\": true", StringComparison.Ordinal));
+        return sites;
     }
 
     private static Hospitals OnlyFirstHas(Hospitals sites, string cells)

@@ -71,6 +71,7 @@ internal static class StudyCommands
                     Description = "Add an unstratified hazard ratio between the groups, as for external controls.",
                 },
                 Text("--competing", "Events that preclude EVENT, as columns or conditions. The curves are then of cumulative incidence."),
+                Censoring(),
                 new Option<bool>("--exact-curves")
                 {
                     Description = "In a project, show single events instead of pooled steps. The owners are asked unless its terms say so.",
@@ -86,6 +87,7 @@ internal static class StudyCommands
             Text("--times", "The times of those risks, e.g. 365,1825. Default: a few round ones."),
             Text("--periods", "The times that divide the periods in which a term such as tt(arm) has effects of its own."),
             Text("--competing", "Events that preclude EVENT, as columns or conditions. The model is then that of Fine and Gray."),
+            Censoring(),
             Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log."),
         ];
         var formula = Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true);
@@ -147,6 +149,9 @@ internal static class StudyCommands
     private static Option<string?> Impute() => Text("--impute", "Further columns of the imputation models, e.g. 'weight,log(marker)'.");
 
     private static Option<bool> BySite() => new("--by-site") { Description = "Add each site's own figures, if every owner consents." };
+
+    private static Option<string?> Censoring() =>
+        Text("--censoring", "The other outcomes in the column of EVENT that only end the observation, as conditions.");
 
     private static Option<bool> Robust() => new("--robust") { Description = "Report robust (sandwich) standard errors." };
 

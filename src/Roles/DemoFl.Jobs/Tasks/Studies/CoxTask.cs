@@ -21,6 +21,7 @@ internal sealed class CoxTask : StudyTask
             StudyKeys.Impute.Key,
             StudyKeys.Times.Key,
             StudyKeys.Competing.Key,
+            StudyKeys.Censoring.Key,
             SiteKeys.BySite.Key,
         ];
 

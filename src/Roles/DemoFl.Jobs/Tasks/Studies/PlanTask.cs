@@ -164,7 +164,7 @@ internal sealed class PlanTask : QueryTask
 
         int CheckedWordsOf(PlannedQuestion question)
         {
-            QuestionCheck.Require(plan.QuestionOf(question));
+            StudyTask.Check(values, plan.QuestionOf(question), plan.Notes);
             return plan.MaxWordsOf(question);
         }
     }

@@ -74,6 +74,7 @@ internal sealed class RegressionTask : StudyTask
             : null;
         var level = values.NamedLevel();
         var question = TargetRegression.QuestionOf(schema, columns, family, values.Get(TreeKeys.MinRows));
+        Check(values, question, NotesOf(values));
         var run = new StudyRun(question with { IsStrict = level != ProtectionLevel.Audited }, minSites: NamedKMin(values));
         var begin = FirstStates.OfRegression(question, level);
         var job = JobOf(values, run, begin, TargetRegression.LongestAnswer(question), TargetRegression.Rounds, Name);

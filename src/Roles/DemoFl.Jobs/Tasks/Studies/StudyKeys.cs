@@ -57,7 +57,7 @@ internal static class StudyKeys
     );
     public static readonly JobSetting<string> Times = QueryKey.Text(
         "times",
-        "TIME[,TIME...]",
+        $"TIME[,TIME...] with at most {Analytics.Studies.SurvivalAnalysis.MaxTimes} times",
         "the times at which to report survival or a Cox model's risks, such as 365,5*365; none for round ones",
         ','
     );
@@ -70,6 +70,13 @@ internal static class StudyKeys
         "competing",
         "EVENT[,EVENT...]",
         "events that preclude the formula's, as columns or conditions; curves are then of cumulative incidence, and a model is Fine-Gray's",
+        ','
+    );
+
+    public static readonly JobSetting<string> Censoring = QueryKey.Expression(
+        "censoring",
+        "CONDITION[,CONDITION...]",
+        "the other outcomes in the event's column that only end the observation; risks and curves need each here or in competing",
         ','
     );
 

@@ -43,6 +43,7 @@ internal abstract class StudyTask : QueryTask
             Times = values.TextOf(StudyKeys.Times),
             HazardRatio = values.Get(StudyKeys.HazardRatio),
             Competing = values.TextOf(StudyKeys.Competing),
+            Censoring = values.TextOf(StudyKeys.Censoring),
             Rmean = values.TextOf(StudyKeys.Rmean),
             At = values.TextOf(StudyKeys.At),
             Periods = values.TextOf(StudyKeys.Periods),
@@ -57,6 +58,17 @@ internal abstract class StudyTask : QueryTask
 
     /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
     public static int? NamedKMin(JobValues values) => values.IsGiven(AggregationKeys.KMin.Key) ? values.KMin : null;
+
+    /// <summary>Refuses a question whose result would be wrong. A run that has begun goes on to the result that it was to have.</summary>
+    /// <exception cref="FormatException">The question is refused.</exception>
+    public static void Check(JobValues values, StudyQuestion question, ColumnNotes[] notes)
+    {
+        QuestionCheck.Require(question);
+        if (!values.HasBegun)
+        {
+            QuestionCheck.RequireOfNewJob(question, notes);
+        }
+    }
 
     /// <summary>A project answers each question as a plan of its own, which the node rates and may approve.</summary>
     public override StudyPlan? PlanOf(JobValues values)
@@ -78,11 +90,9 @@ internal abstract class StudyTask : QueryTask
         }
 
         var question = QuestionOf(values);
-        QuestionCheck.Require(question);
-        var run = new StudyRun(question, [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values))
-        {
-            IsBySite = values.Get(SiteKeys.BySite),
-        };
+        var notes = NotesOf(values);
+        Check(values, question, notes);
+        var run = new StudyRun(question, notes, NamedKMin(values)) { IsBySite = values.Get(SiteKeys.BySite) };
         return JobOf(values, run, run.Begin, SiteKeys.LongestAnswer(values, run.LongestAnswer), StudyRun.Rounds, Name);
     }
 
@@ -92,6 +102,8 @@ internal abstract class StudyTask : QueryTask
         byte[] content = File.ReadAllBytes(checkpoint);
         return StudySheets.ResultOf(PlanState.Find(content)?.OnlyQuestion ?? StudyState.In(content));
     }
+
+    protected static ColumnNotes[] NotesOf(JobValues values) => [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)];
 
     private PartyHandler HandlerFor(bool isStrict)
     {

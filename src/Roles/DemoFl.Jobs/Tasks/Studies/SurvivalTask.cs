@@ -10,7 +10,15 @@ internal sealed class SurvivalTask : StudyTask
     public override string Guide => "guides/survival.md";
 
     public override IReadOnlyList<JobSetting> Settings { get; } =
-    [StudyKeys.Step, StudyKeys.Times, StudyKeys.HazardRatio, StudyKeys.Competing, StudyKeys.ExactCurves, StudyKeys.Rmean];
+    [
+        StudyKeys.Step,
+        StudyKeys.Times,
+        StudyKeys.HazardRatio,
+        StudyKeys.Competing,
+        StudyKeys.Censoring,
+        StudyKeys.ExactCurves,
+        StudyKeys.Rmean,
+    ];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, StudyKeys.Formula.Key];
 

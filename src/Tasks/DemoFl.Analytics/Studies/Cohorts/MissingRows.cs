@@ -4,8 +4,8 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// Warns if the rows that are left out for missing values are nearly all of one outcome, one group or the censored rows. The sites screen
-/// the used and the incomplete rows by category, as they screen small cells. Only verdicts on at least m persons are stored.
+/// Refuses a question if the rows that are left out for missing values are nearly all of one outcome, one group or the censored rows. The
+/// sites screen the used and the incomplete rows by category, as they screen small cells. Only verdicts on at least m persons are stored.
 /// </summary>
 internal sealed class MissingRows(Study study)
 {
@@ -18,11 +18,20 @@ internal sealed class MissingRows(Study study)
     /// <summary>The share of rows without an event's value from which a blank is suspected to mean "no event".</summary>
     private const double UnknownShare = 0.25;
 
+    /// <summary>The same for the causes of a survival outcome. A row with a time seldom lacks its status, unless it has survived.</summary>
+    private const double UnknownShareOfCauses = 0.05;
+
+    /// <summary>The verdict that ends a question. A stored result may have the verdict 1 instead, and keeps it as a warning.</summary>
+    private const long Refused = 2;
+
+    private const string OnlyComplete = "To study only the rows that have a value in x, add not missing(x) to where.";
+
     private readonly RowExpression[] _events = [.. study.Analysis.Events];
 
     /// <param name="study">The question.</param>
     /// <param name="missing">The rows left out at all sites, with noise at level strict.</param>
-    public static async Task WarnAsync(Study study, long missing)
+    /// <exception cref="StudyRefusal">Leaving them out changes the result. The findings are among the study's diagnostics.</exception>
+    public static async Task CheckAsync(Study study, long missing)
     {
         var check = new MissingRows(study);
         var variables = check.Variables();
@@ -39,9 +48,14 @@ internal sealed class MissingRows(Study study)
             check.Report(variable, verdicts[start..(start + table.Labels.Length)]);
             start += 2 * table.Labels.Length;
         }
+
+        if (verdicts.Contains(Refused))
+        {
+            throw new StudyRefusal("leaving out the incomplete rows would change the result");
+        }
     }
 
-    /// <summary>Adds the findings to a refusal, which may well be their consequence.</summary>
+    /// <summary>Adds the findings to the refusal that they have caused.</summary>
     public static string AddTo(string refusal, IEnumerable<Diagnostic> diagnostics)
     {
         var findings = diagnostics.Where(found => found.Is(StudyCodes.GroupMostlyMissing) || found.Is(StudyCodes.EventOftenMissing));
@@ -101,15 +115,32 @@ internal sealed class MissingRows(Study study)
                 long[] kept = counts[(start + cells)..(start + (2 * cells) - 1)];
                 for (int level = 0; level < kept.Length; level++)
                 {
-                    verdicts[start + level] = IsLost(level, lost[..^1], kept) ? 1 : 0;
+                    bool isEstimated = IsConditionedOn(variable) && study.SmallCells.IsEnough(kept[level]);
+                    verdicts[start + level] = !isEstimated && IsLost(level, lost[..^1], kept) ? Refused : 0;
                 }
 
-                verdicts[start + cells - 1] = IsOftenUnknown(variable, lost, kept) ? 1 : 0;
+                verdicts[start + cells - 1] = IsOftenUnknown(variable, lost, kept) ? Refused : 0;
                 start += 2 * cells;
             }
 
             return verdicts;
         }
+    }
+
+    /// <summary>
+    /// Whether the variable is a covariate of a model that only gives coefficients. Rows that are missing by a covariate do not bias those,
+    /// but they change the population of a curve, a table, a standardised risk or a propensity weight.
+    /// </summary>
+    private bool IsConditionedOn(RowExpression variable)
+    {
+        var analysis = study.Analysis;
+        if (analysis is TargetRegression)
+        {
+            return variable.UnchangedField != analysis.Schema.Target;
+        }
+
+        bool isOutcome = Array.Exists(_events, known => known.Key == variable.Key);
+        return analysis is ModelAnalysis { Question.At: null, Propensity: null } model && !isOutcome && variable.Key != model.Outcome.Key;
     }
 
     /// <summary>Values that are missing at random take the same share of every category, however large, and are no finding.</summary>
@@ -141,19 +172,25 @@ internal sealed class MissingRows(Study study)
             return false;
         }
 
-        bool isFrequent = lost[^1] >= UnknownShare * (lost.Sum() + kept.Sum());
-        return kept.Min() < study.MinRows || (isFrequent && variable.Fields.Any(field => MayBeBlankWithoutEvent(variable, field)));
+        double share = lost[^1] / (double)Math.Max(1, lost.Sum() + kept.Sum());
+        return kept.Min() < study.MinRows || variable.Fields.Any(field => share >= SuspectShareOf(variable, field));
     }
 
-    /// <summary>Whether a column may lack a value for "no event", as a cause of death does, unlike "alive or dead".</summary>
-    private bool MayBeBlankWithoutEvent(RowExpression happened, int field) =>
-        study.Analysis.Schema.Fields[field].Type switch
+    /// <summary>Infinite if the column has a value for "no event", as "alive or dead" does, unlike a cause of death.</summary>
+    private double SuspectShareOf(RowExpression happened, int field)
+    {
+        var column = study.Analysis.Schema.Fields[field];
+        bool isSurvival = study.Analysis.Survival is not null;
+        bool hasWords = study.State.Notes?.ElementAtOrDefault(field)?.Event is not null || column.Levels.Any(EventWords.NamesNoEvent);
+        return column.Type switch
         {
-            FieldType.Category => study.State.Notes?.ElementAtOrDefault(field)?.Event is null,
-            FieldType.Date => true,
-            FieldType.YesNo => false,
-            _ => happened.Column is null && study.Analysis.Survival is not null,
+            FieldType.Category when hasWords => double.PositiveInfinity,
+            FieldType.Category when isSurvival => UnknownShareOfCauses,
+            FieldType.Category or FieldType.Date => UnknownShare,
+            FieldType.Number or FieldType.Integer when isSurvival && happened.Column is null => UnknownShare,
+            _ => double.PositiveInfinity,
         };
+    }
 
     private void Report(RowExpression variable, double[] verdicts)
     {
@@ -163,7 +200,7 @@ internal sealed class MissingRows(Study study)
             bool areCensored = lost is [0] && variable.Key == _events.FirstOrDefault()?.Key && variable.Type != FieldType.Category;
             string text = areCensored && study.Analysis.Survival is { } times ? OfCensored(times.Time) : OfCategories(variable, lost);
             string ofFilter = study.Cohort.Filter is null ? "" : " A blank in a column of the filter removes a row too.";
-            study.Diagnostics.Add(StudyCodes.GroupMostlyMissing.Of(variable.Name, text + ofFilter));
+            study.Diagnostics.Add(StudyCodes.GroupMostlyMissing.Of(variable.Name, $"{text}{ofFilter} {OnlyComplete}"));
         }
 
         if (verdicts[^1] != 0)
@@ -176,7 +213,7 @@ internal sealed class MissingRows(Study study)
                 StudyCodes.EventOftenMissing.Of(
                     variable.Name,
                     $"The event '{variable.Name}' is missing in many rows, which are left out. If a blank means that there was no event, "
-                        + $"the risk is overstated: write {remedy}, which is false for a blank."
+                        + $"the risk is overstated: write {remedy}, which is false for a blank. {OnlyComplete}"
                 )
             );
         }

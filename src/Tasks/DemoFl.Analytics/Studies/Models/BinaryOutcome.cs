@@ -26,7 +26,7 @@ internal static class BinaryOutcome
 
     public static string EventOf(RowExpression outcome) => $"{outcome.Name} = {(outcome.HasLevels ? outcome.Levels[1] : "1")}";
 
-    /// <summary>The outcome with its event second. Warns unless the column's words and the schema agree on the event.</summary>
+    /// <summary>The outcome with its event second. Warns of any <see cref="DoubtAbout"/> it that has not refused the job.</summary>
     /// <param name="study">The question.</param>
     /// <param name="outcome">The outcome as the schema orders it.</param>
     /// <param name="followsWords">
@@ -34,39 +34,43 @@ internal static class BinaryOutcome
     /// </param>
     public static RowExpression Oriented(Study study, RowExpression outcome, bool followsWords)
     {
-        if (outcome is not { Column: not null, Levels: [var first, var second] } || study.Labels.NotesOf(outcome) is not { } notes)
+        if (DoubtAbout(outcome, study.Analysis.Schema, study.Labels, followsWords) is { } doubt)
         {
-            return outcome;
+            study.Diagnostics.Add(doubt);
+        }
+
+        bool isListedFirst = outcome is { Column: not null, Type: FieldType.Category } && study.Labels.NotesOf(outcome)?.Event == 0;
+        return followsWords && isListedFirst && outcome.Levels is [var first, var second]
+            ? RareCategories.Recode(outcome, level => 1 - level, [second, first])
+            : outcome;
+    }
+
+    /// <summary>The finding that only the order of a column's two categories makes the second the event; otherwise null.</summary>
+    public static Diagnostic? DoubtAbout(RowExpression outcome, TableSchema schema, StudyLabels labels, bool followsWords)
+    {
+        if (outcome is not { Column: { } column, Levels: [var first, var second] } || labels.NotesOf(outcome) is not { } notes)
+        {
+            return null;
         }
 
         bool isCategory = outcome.Type == FieldType.Category;
 
         // Codes such as 1 and 2 are a scale, but do not say which is the event.
-        bool isDeclared = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
-        if (notes.Event == 0 && followsWords && isCategory)
-        {
-            study.Diagnostics.Add(
-                StudyCodes.EventAssumed.Of(
-                    outcome.Name,
-                    $"The event is {outcome.Name} = {first}, by its words, although the schema lists it first. "
-                        + $"For the opposite, write {outcome.Name} == \"{second}\"."
-                )
-            );
-            return RareCategories.Recode(outcome, level => 1 - level, [second, first]);
-        }
+        bool isScale = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
 
-        if (notes.Event == 0 ? followsWords || (isCategory && !notes.IsOrdered) : notes.Event is null && isCategory && !isDeclared)
+        // A drafted schema asks which category of its target is the event.
+        bool isAnswered = !followsWords && outcome.Fields.Min == schema.Target && string.IsNullOrWhiteSpace(column.Question);
+        bool isUnclear = notes.Event switch
         {
-            study.Diagnostics.Add(
-                StudyCodes.EventAssumed.Of(
-                    outcome.Name,
-                    $"The event is {EventOf(outcome)}, only because the schema lists it second. "
-                        + $"Write {outcome.Name} == \"{first}\" or {outcome.Name} == \"{second}\" to say which you mean."
-                )
-            );
-        }
-
-        return outcome;
+            null => isCategory && !isScale && !isAnswered,
+            0 when followsWords => !isCategory,
+            0 => isCategory && !notes.IsOrdered,
+            _ => false,
+        };
+        string text =
+            $"The event is {EventOf(outcome)}, only because the schema lists it second. "
+            + $"Write {outcome.Name} == \"{first}\" or {outcome.Name} == \"{second}\" to say which you mean.";
+        return isUnclear ? StudyCodes.EventAssumed.Of(outcome.Name, text) : null;
     }
 
     /// <exception cref="NoAnswerException">A value is neither 0 nor 1.</exception>

@@ -157,7 +157,7 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var layout = new SurvivalLayout(study, any, by, curves, grid);
-        var result = WithCompetingNote(layout.ToResult(causes[0].Events, _times, test));
+        var result = layout.ToResult(causes[0].Events, _times, test);
         if (ratios is not null)
         {
             result = await ratios.AddAsync(result, curves, pooled?.Ratios, layout.Plot, test);
@@ -220,14 +220,6 @@ internal sealed class SurvivalAnalysis : Analysis
         return $"Level strict shows a time only if a group has enough {events} before it, and as many after it "
             + $"({study.SmallCells.MinimumOfParts}). No time of the grid does.{ofRarest} "
             + "Ask in a plan that the owners approve, or at level audited, for the whole curve.";
-    }
-
-    private TaskResult WithCompetingNote(TaskResult result)
-    {
-        string note =
-            $"Rows with any outcome but '{_outcome.Event.Name}' count as censored. If one of those precludes the event "
-            + "(a competing risk), one minus the curve overstates the risk. Name it in competing to get the cumulative incidence.";
-        return _outcome.MayHaveCompetingEvents(Schema) ? result with { Notes = [note, .. result.Notes] } : result;
     }
 
     private string? Objection() =>

@@ -184,44 +184,6 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         }
     }
 
-    /// <summary>
-    /// Whether the event is one of several outcomes that a column can hold, as in <c>status == "cancer"</c>, so that rows with another may
-    /// count as censored. It depends only on the schema.
-    /// </summary>
-    public bool MayHaveCompetingEvents(TableSchema schema)
-    {
-        if (Event.Column is not null)
-        {
-            return false;
-        }
-
-        if (Event.Fields is not [int index])
-        {
-            return Event.Fields.Any(read => schema.Fields[read] is { HasLevels: true, Levels.Length: > 2 });
-        }
-
-        // The codes of a numeric column are taken to be single digits.
-        var column = schema.Fields[index];
-        var codes = column.HasLevels
-            ? Enumerable.Range(0, column.Levels.Length)
-            : Enumerable.Range(0, 10).Where(code => !column.IsBelow(code) && !column.IsAbove(code));
-        int[] censored = [.. codes.Where(code => IsCensored(code))];
-        if (censored is [int only] && IsCensored(double.NaN))
-        {
-            // With %in%, a blank is censored too. The blanks may then be the survivors, and the one other value a competing cause.
-            return column.HasLevels ? !EventWords.NamesNoEvent(column.Levels[only]) : only != 0;
-        }
-
-        return censored.Length > 1;
-
-        bool IsCensored(double value)
-        {
-            double[] row = new double[schema.Fields.Length];
-            row[index] = value;
-            return Event.Evaluate(row) == 0;
-        }
-    }
-
     /// <summary>The ranges of equal values in sorted times.</summary>
     public static IEnumerable<(int First, int End)> Ties(double[] times)
     {

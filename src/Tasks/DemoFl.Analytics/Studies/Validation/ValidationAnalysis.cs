@@ -55,6 +55,14 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override long MaxValues => (ScoreBins.MaxCounts / ExactSum.Words) + 1 + _source.MaxValues;
 
+    /// <inheritdoc cref="ScoreSource.Covariates"/>
+    public IEnumerable<RowExpression> Covariates => _source.Covariates;
+
+    /// <summary>Whether a fitted model says which category of the outcome is the event.</summary>
+    public bool TakesModelsEvent => _source is FittedScore fitted && fitted.NamesEventOf(this);
+
+    public IEnumerable<Diagnostic> UnitsInOneSchema() => _source is FittedScore fitted ? fitted.UnitsInOneSchema(this) : [];
+
     public bool IsWrittenScore(RowExpression expression) => _source is PublishedScore written && written.ScoreKey == expression.Key;
 
     public IEnumerable<Diagnostic> UnknownCategories() => _source is FittedScore fitted ? fitted.UnknownCategories(this) : [];

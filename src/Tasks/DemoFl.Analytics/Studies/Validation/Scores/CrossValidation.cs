@@ -42,6 +42,8 @@ internal sealed class CrossValidation : ScoreSource
 
     public override IEnumerable<RowExpression> Variables => _model.Variables;
 
+    public override IEnumerable<RowExpression> Covariates => OwnTime.CovariatesOf(_model);
+
     public override IEnumerable<ValueRule> ValueRules => base.ValueRules.Concat(_model.ValueRules);
 
     public override IEnumerable<Products> Weights => _model.Weights;

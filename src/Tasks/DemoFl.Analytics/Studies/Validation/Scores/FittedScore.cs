@@ -81,7 +81,9 @@ internal sealed class FittedScore : ScoreSource
 
     public override ValidatedOutcome Outcome { get; }
 
-    public override IEnumerable<RowExpression> Variables => [.. Required, .. _inputs.Select(input => _columns.ColumnOf(input.Field))];
+    public override IEnumerable<RowExpression> Variables => [.. Required, .. Covariates];
+
+    public override IEnumerable<RowExpression> Covariates => _inputs.Select(input => _columns.ColumnOf(input.Field));
 
     public override IEnumerable<RowExpression> Required
     {
@@ -122,12 +124,18 @@ internal sealed class FittedScore : ScoreSource
     public IEnumerable<Diagnostic> UnknownCategories(Analysis analysis) =>
         _columns.UnknownCategories(FieldsIn(analysis), new RepresentativeRows(analysis));
 
+    /// <inheritdoc cref="ModelColumns.UnitWarningsFor"/>
+    public IEnumerable<Diagnostic> UnitsInOneSchema(Analysis analysis) => _columns.UnitWarningsFor(FieldsIn(analysis));
+
+    /// <summary>Whether the outcome is the model's own, or has its categories.</summary>
+    public bool NamesEventOf(Analysis analysis) => analysis.Question.Outcome is null || WithModelsEvent() is not null;
+
     public override async Task<ScoredRows> ScoreAsync(Study study)
     {
         await study.LoggedWeights.DeclareAsync();
         bool hasOwnOutcome = study.State.Question.Outcome is null;
         study.Diagnostics.AddRange(UnknownCategories(study.Analysis));
-        study.Diagnostics.AddRange([.. _columns.UnitWarningsFor(FieldsIn(study.Analysis)), .. _formula?.Warnings ?? []]);
+        study.Diagnostics.AddRange([.. UnitsInOneSchema(study.Analysis), .. _formula?.Warnings ?? []]);
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
         string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(

@@ -35,6 +35,8 @@ internal sealed class PublishedScore : ScoreSource
 
     public override IEnumerable<RowExpression> Variables => [.. Outcome.Variables, _score];
 
+    public override IEnumerable<RowExpression> Covariates => [_score];
+
     public override IEnumerable<ValueRule> ValueRules =>
         (_type, Outcome.Family) switch
         {

@@ -9,6 +9,9 @@ internal abstract class ScoreSource
 
     public abstract IEnumerable<RowExpression> Variables { get; }
 
+    /// <summary>The variables from which the score is computed.</summary>
+    public abstract IEnumerable<RowExpression> Covariates { get; }
+
     public virtual IEnumerable<RowExpression> Required => Variables;
 
     public virtual IEnumerable<ValueRule> ValueRules =>

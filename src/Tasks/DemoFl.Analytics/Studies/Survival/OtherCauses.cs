@@ -1,0 +1,186 @@
+using DemoFl.Learning;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Refuses risks and curves that would take another outcome for censoring without being told to, as <c>status == "relapse"</c> does with
+/// deaths. That overstates a risk, whereas a cause-specific hazard ratio is right. The schema lists a column's categories, so those are
+/// judged when a job is made. It does not list the codes of a number, so each site judges its own.
+/// </summary>
+internal sealed class OtherCauses
+{
+    /// <summary>More values of a number are not judged one by one, because a refusal could then tell of one person's.</summary>
+    private const int MaxCodes = 10;
+
+    private const int NamesShown = 5;
+
+    private readonly TableSchema _schema;
+    private readonly SurvivalOutcome _outcome;
+
+    /// <summary>The competing events that read a column of the event. Others say nothing about its categories.</summary>
+    private readonly RowExpression[] _competing;
+
+    private readonly RowExpression[] _censoring;
+
+    /// <summary>The filter's conditions on the event's columns.</summary>
+    private readonly RowExpression[] _filters;
+
+    private OtherCauses(Analysis analysis, SurvivalOutcome outcome)
+    {
+        var fields = outcome.Event.Fields;
+        _schema = analysis.Schema;
+        _outcome = outcome;
+        _competing = Array.FindAll(CompetingRisks.EventsOf(analysis), cause => cause.Fields.Overlaps(fields));
+        _censoring = analysis.Question.Censoring is { } list ? Array.ConvertAll(analysis.ListOf(list), BinaryOutcome.Require) : [];
+        var conditions = new RepresentativeRows(analysis).Conjuncts().Select(analysis.Scope.Bind);
+        _filters = [.. conditions.Where(condition => condition.Fields.IsSubsetOf(fields))];
+        if (Array.Find(_censoring, condition => condition.Fields.IsEmpty || !condition.Fields.IsSubsetOf(fields)) is { } unrelated)
+        {
+            throw new ExpressionException(unrelated.Name, "censoring takes conditions on the columns of the formula's event");
+        }
+
+        double[][] rows = SyntheticRows.Of(_schema, ReadFields);
+        foreach (var condition in _censoring)
+        {
+            double[][] named = Array.FindAll(rows, row => condition.Evaluate(row) == 1);
+            if (named is not [] && Array.TrueForAll(named, row => IsEvent(row) || AnyHolds(_competing, row)))
+            {
+                throw new ExpressionException(condition.Name, "these rows have the event or a competing one; remove them from censoring");
+            }
+        }
+    }
+
+    /// <summary>The event's columns. The time is among them if follow-up is cut off, and has no outcomes.</summary>
+    private IEnumerable<int> Fields => _outcome.Event.Fields.Except(_outcome.Time.Fields);
+
+    private IEnumerable<int> ReadFields => _competing.Prepend(_outcome.Event).SelectMany(cause => cause.Fields);
+
+    /// <summary>Judges the schema's categories.</summary>
+    /// <exception cref="ExpressionException">One is declared neither as competing nor as censoring.</exception>
+    public static void RequireDeclared(Analysis analysis)
+    {
+        if (Of(analysis) is not { } causes || causes.Undeclared(causes.Categories()) is not [var first, ..] undeclared)
+        {
+            return;
+        }
+
+        string conditions = Prose.List(undeclared.Select(causes.ConditionOf), NamesShown);
+        throw new ExpressionException(
+            causes._outcome.Event.Name,
+            $"rows with {conditions} would count as censored, which overstates the risk if that outcome precludes the event; "
+                + $"if it does, add {causes.ConditionOf(first)} to the key competing, and otherwise to the key censoring"
+        );
+    }
+
+    /// <summary>
+    /// Judges the codes in a site's whole columns. The filter selects no rows for this, so a refusal cannot be aimed at a person.
+    /// </summary>
+    /// <exception cref="NoAnswerException">One is declared neither as competing nor as censoring.</exception>
+    public static void RequireDeclared(StudyQuestion question, OwnerTable table)
+    {
+        // The conditions that are bound here count no rows, so they stay out of the scope from which a site logs its sets.
+        if (Of(Analysis.Of(question)) is not { } causes)
+        {
+            return;
+        }
+
+        var values = causes.Categories();
+        int[] numbers = [.. causes.Fields.Where(field => causes._schema.Fields[field].IsNumeric)];
+        foreach (int field in numbers)
+        {
+            double[] codes = [.. table[field].Where(value => !double.IsNaN(value)).Distinct().Take(MaxCodes + 1).Order()];
+            if (codes.Length is > 0 and <= MaxCodes && Array.TrueForAll(codes, double.IsInteger))
+            {
+                values[field] = codes;
+            }
+            else if (codes.Length > MaxCodes && causes._censoring is [] && causes.SelectsCodesOf(field))
+            {
+                throw causes.RefusalOfCodes(field);
+            }
+        }
+
+        if (numbers is not [] && causes.Undeclared(values) is [var first, ..])
+        {
+            throw causes.RefusalOfCodes(first.Field);
+        }
+    }
+
+    /// <summary>Null if the result does not depend on why a row is without the event.</summary>
+    private static OtherCauses? Of(Analysis analysis)
+    {
+        bool isCauseSpecific = analysis is not SurvivalAnalysis && analysis.Question is { At: null, Competing: null, Censoring: null };
+        return analysis.Survival is { } outcome && !isCauseSpecific ? new OtherCauses(analysis, outcome) : null;
+    }
+
+    private static bool AnyHolds(RowExpression[] conditions, double[] row) => conditions.Any(condition => condition.Evaluate(row) == 1);
+
+    private Dictionary<int, double[]> Categories()
+    {
+        var categorical = Fields.Where(field => _schema.Fields[field].HasLevels);
+        return categorical.ToDictionary(field => field, field => _schema.Fields[field].Levels.Select((_, i) => (double)i).ToArray());
+    }
+
+    /// <summary>The values that rule out the event, and whose meaning neither the question nor their words give.</summary>
+    private Outcome[] Undeclared(Dictionary<int, double[]> values)
+    {
+        double[][] rows = SyntheticRows.Of(_schema, ReadFields, values);
+        Outcome[] all = [.. values.SelectMany(column => column.Value, (column, value) => new Outcome(column.Key, value))];
+
+        // A plain column has only the event and its absence. Without any event, the rows have missed one of its constants.
+        if (_outcome.Event.Column is not null || !all.Any(outcome => RowsWith(outcome).Any(IsEvent)))
+        {
+            return [];
+        }
+
+        Outcome[] censored = [.. all.Where(outcome => RowsWith(outcome).Any(PassesFilter) && !RowsWith(outcome).Any(IsDeclared))];
+
+        // With %in%, the blanks may be the censored rows.
+        bool areBlanksCensored = values.Keys.Any(field => RowsWith(new(field, double.NaN)).All(row => _outcome.Event.Evaluate(row) == 0));
+        if (censored is [var only] && _censoring is [] && !areBlanksCensored)
+        {
+            // Some value has to stand for the rows that are still at risk.
+            return EventWords.NamesDeath(LabelOf(only)) ? censored : [];
+        }
+
+        return Array.FindAll(censored, outcome => !NamesNoEvent(outcome));
+
+        IEnumerable<double[]> RowsWith(Outcome outcome) => rows.Select(row => SyntheticRows.With(row, outcome.Field, outcome.Value));
+    }
+
+    /// <summary>Whether the event needs certain integers in a field, and not a range.</summary>
+    private bool SelectsCodesOf(int field)
+    {
+        double[] extremes = [double.MinValue, double.MaxValue];
+        double[][] rows = SyntheticRows.Of(_schema, _outcome.Event.Fields);
+        var others = rows.SelectMany(row => extremes.Append(row[field] + 0.5), (row, value) => SyntheticRows.With(row, field, value));
+        return !others.Any(IsEvent);
+    }
+
+    private NoAnswerException RefusalOfCodes(int field)
+    {
+        string name = _schema.Fields[field].Name;
+        return new NoAnswerException(
+            $"'{name}' has further codes that would count as censored, which overstates the risk if they preclude the event; "
+                + $"name each in the key competing or censoring, with a condition such as {name} == CODE"
+        );
+    }
+
+    private bool IsEvent(double[] row) => _outcome.Event.Evaluate(row) == 1;
+
+    private bool IsDeclared(double[] row) => IsEvent(row) || AnyHolds(_competing, row) || AnyHolds(_censoring, row);
+
+    private bool PassesFilter(double[] row) => _filters.All(condition => condition.Evaluate(row) == 1);
+
+    private bool NamesNoEvent(Outcome outcome) =>
+        _schema.Fields[outcome.Field].Type == FieldType.Category ? EventWords.NamesNoEvent(LabelOf(outcome)) : outcome.Value == 0;
+
+    private string LabelOf(Outcome outcome) =>
+        _schema.Fields[outcome.Field] is { HasLevels: true } field ? field.Levels[(int)outcome.Value] : "";
+
+    private string ConditionOf(Outcome outcome) => $"{_schema.Fields[outcome.Field].Name} == \"{LabelOf(outcome)}\"";
+
+    /// <summary>A category's index, or a code, in one field.</summary>
+    private readonly record struct Outcome(int Field, double Value);
+}
