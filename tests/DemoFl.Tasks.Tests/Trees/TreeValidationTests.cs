@@ -27,7 +27,7 @@ public sealed class TreeValidationTests : FolderTests
         Assert.Equal(1, metrics.Rmse / Math.Sqrt(squared), 1e-9);
         Assert.Equal(1, metrics.Mae / rows.Average(r => Math.Abs((double)r.Prediction - r.Target)), 1e-9);
         Assert.Equal(1 - (squared / rows.Average(r => Math.Pow(r.Target - mean, 2))), metrics.R2, 1e-9);
-        Assert.Equal(1, new TreeValidation(progress).Read(new TreeValidation(progress).Measure([([50.5f], 49.5f)])).Loss);
+        Assert.Equal(1, new TreeValidation(progress).Read(new TreeValidation(progress).Measure([new([50.5f], 49.5f)])).Loss);
 
         float Near(int row) => (float)(offset + (scale * (row + (50 * random.NextDouble()))));
     }
@@ -40,7 +40,7 @@ public sealed class TreeValidationTests : FolderTests
         Assert.Equal(Math.Log(1 + Math.Exp(-2)) + (0.9 * 2), quality.Loss, 1e-6);
         Assert.Equal(0.5, quality.Accuracy);
 
-        long[] Measure(int label) => new TreeValidation(progress).Measure([([-2f], label)]);
+        long[] Measure(int label) => new TreeValidation(progress).Measure([new([-2f], label)]);
     }
 
     /// <summary>Margins are a centre plus a spread times one of some steps; few steps give large ties.</summary>
@@ -62,7 +62,7 @@ public sealed class TreeValidationTests : FolderTests
             long[] sum = Add(rows.Chunk(700).Select(party => ranking.Measure(objective, party)));
             if (ranking.Bins.IsEmpty)
             {
-                Assert.Equal(sum, ranking.Measure(objective, rows.Select(row => (row.Margins, 0f))));
+                Assert.Equal(sum, ranking.Measure(objective, rows.Select(row => row with { Target = 0 })));
             }
             else
             {
@@ -79,11 +79,11 @@ public sealed class TreeValidationTests : FolderTests
         Assert.InRange(ranking.Error, 0, most);
         Assert.Equal(AucOf(predicted), ranking.Auc, ranking.Error + 1e-12);
 
-        (float[] Margins, float Target) Draw()
+        HeldOutRow Draw()
         {
             double[] risks = [.. Enumerable.Range(0, TreeLoss.OutputsOf(objective)).Select(_ => (random.Next(steps) + 0.5) / steps)];
             int label = random.NextDouble() < 2 * rate * risks[^1] ? classes - 1 : random.Next(classes - 1);
-            return ([.. risks.Select(risk => (float)(centre + (spread * risk)))], label);
+            return new([.. risks.Select(risk => (float)(centre + (spread * risk)))], label);
         }
     }
 

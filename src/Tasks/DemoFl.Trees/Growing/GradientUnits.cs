@@ -74,6 +74,9 @@ internal sealed class GradientUnits
     /// <summary>Factor that converts a Hessian to fixed point.</summary>
     public double ToHessian { get; }
 
+    /// <summary>Factor that converts a row's weight to fixed point.</summary>
+    public double ToWeight => (1L << Bits) / RowWeight;
+
     /// <summary>Packs one row's Hessian with a row count of 1.</summary>
     public long Pack(double hessian) => ((long)Math.Round(hessian * ToHessian) << _countBits) + 1;
 

@@ -110,10 +110,10 @@ internal sealed class RowShard
         return histogram;
     }
 
-    public IEnumerable<(float[] Margins, float Target)> HeldOut() => HeldOut(_margins);
+    public IEnumerable<HeldOutRow> HeldOut() => HeldOut(_margins);
 
     /// <summary>The held-out rows after an earlier boosting round, such as the best.</summary>
-    public IEnumerable<(float[] Margins, float Target)> HeldOut(TreeProgress progress, int rounds)
+    public IEnumerable<HeldOutRow> HeldOut(TreeProgress progress, int rounds)
     {
         float[] margins = new float[_margins.Length];
         Array.Fill(margins, TreeLoss.BaseMargin(progress.Task.Objective, progress.Base));
@@ -126,8 +126,10 @@ internal sealed class RowShard
         return HeldOut(margins);
     }
 
-    private IEnumerable<(float[] Margins, float Target)> HeldOut(float[] margins) =>
-        _heldOut.Select(row => (margins[(row * _outputs)..((row + 1) * _outputs)], _targets[row]));
+    private IEnumerable<HeldOutRow> HeldOut(float[] margins) =>
+        _heldOut.Select(row => new HeldOutRow(margins.AsSpan(row * _outputs, _outputs).ToArray(), _targets[row], WeightOf(row)));
+
+    private float WeightOf(int row) => Weights is [] ? 1 : Weights[row];
 
     /// <summary>Adds a finished tree's leaf weights to the margins of a partition's rows.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -28,10 +28,10 @@ internal sealed class TreeGrower
         _workers = workers;
     }
 
-    private (int Rounds, (float[] Margins, float Target)[] Rows)? _heldOut;
+    private (int Rounds, HeldOutRow[] Rows)? _heldOut;
 
     /// <summary>The held-out rows with their margins after this many boosting rounds.</summary>
-    public IEnumerable<(float[] Margins, float Target)> HeldOut(TreeProgress progress, int rounds)
+    public IEnumerable<HeldOutRow> HeldOut(TreeProgress progress, int rounds)
     {
         if (_heldOut?.Rounds != rounds)
         {

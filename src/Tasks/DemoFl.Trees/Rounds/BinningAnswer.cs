@@ -26,6 +26,22 @@ internal static class BinningAnswer
             TargetCensus.Count(progress.Task.Objective, table.Targets, table.Persons).CopyTo(answer.AsSpan(layout.Census));
             answer[^1] = table.Persons is { } persons ? persons.Rows - persons.Count : 0;
         }
+        else if (progress.Settings.HasRowWeights)
+        {
+            WriteWeighted(progress, table, answer.AsSpan(layout.Weighted));
+        }
+    }
+
+    /// <summary>More than two classes start from equal margins, so their targets are not summed.</summary>
+    private static void WriteWeighted(TreeProgress progress, PartyTable table, Span<long> answer)
+    {
+        bool hasMean = progress.Outputs == 1;
+        for (int row = 0; row < table.Weights.Length; row++)
+        {
+            double weight = table.Weights[row] * progress.Units!.ToWeight;
+            answer[0] += (long)Math.Round(weight);
+            answer[1] += hasMean ? (long)Math.Round(weight * table.Targets[row] / progress.TargetUnit) : 0;
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -39,6 +39,8 @@ internal sealed class BinningLayout
         else
         {
             Length += objective.IsRegression ? 2 : objective.Outputs;
+            Weighted = Length;
+            Length += progress.Settings.HasRowWeights ? 2 : 0;
         }
     }
 
@@ -47,6 +49,9 @@ internal sealed class BinningLayout
     /// of squares.
     /// </summary>
     public int Target { get; }
+
+    /// <summary>After round one, with row weights: the offset of their sum and of the weighted sum of the targets.</summary>
+    public int Weighted { get; }
 
     /// <summary>The persons of each class; empty after the first round.</summary>
     public Range Census { get; }

@@ -55,7 +55,7 @@ internal static class BinningRounds
         var layout = new BinningLayout(progress);
         var settings = progress.Settings;
         var inputs = new TreeInputs(progress.Task.Schema);
-        float start = (float)Base(progress, sum.AsSpan(layout.Target), sum[0]);
+        float start = (float)Base(progress, TotalsOf(progress, layout, sum), sum[0]);
         var cells = progress.Grids.Select((grid, i) => grid?.Occupied(sum.AsSpan(layout[i], grid.Length)));
         var features = cells.Select(
             (own, i) => own is null ? null : new QuantileBins(settings.Bins - 1, settings.MinRows, inputs.IsInteger(i)).After(own)
@@ -63,14 +63,32 @@ internal static class BinningRounds
         log.AddBins(start, features.OfType<FeatureBins>());
     }
 
-    private static double Base(TreeProgress progress, ReadOnlySpan<long> target, long rows)
+    /// <summary>The total weight of the rows, and their weighted sum of the target in its unit. With two classes it is 0 or 1.</summary>
+    private static (double Weight, double Target) TotalsOf(TreeProgress progress, BinningLayout layout, long[] sum)
+    {
+        if (progress.Settings.HasRowWeights)
+        {
+            return (sum[layout.Weighted], sum[layout.Weighted + 1]);
+        }
+
+        return progress.Task.Objective.IsRegression
+            ? (sum[0], sum[layout.Target] / (double)(1L << progress.Units!.Bits))
+            : (sum[0], sum[layout.Target + 1]);
+    }
+
+    private static double Base(TreeProgress progress, (double Weight, double Target) totals, long rows)
     {
         var objective = progress.Task.Objective;
         double unit = progress.TargetUnit;
+        if (totals.Weight <= 0)
+        {
+            throw UnusableSumException.Refusal("the row weights vanish beside their maximum in the schema. Lower it to the largest one");
+        }
+
         if (objective.IsRegression)
         {
             // The mean of counts is at least half the unit over the rows, unless all are zero.
-            double mean = target[0] / (double)(1L << progress.Units!.Bits) * unit / rows;
+            double mean = totals.Target * unit / totals.Weight;
             double minCount = MinBaseShare * unit / rows;
             return objective.Loss == LossKind.Poisson ? Math.Max(mean, minCount) : mean;
         }
@@ -80,8 +98,8 @@ internal static class BinningRounds
             return 0.5;
         }
 
-        double no = target[0],
-            yes = target[1];
+        double no = totals.Weight - totals.Target,
+            yes = totals.Target;
         if (!objective.ClassWeights.IsDefaultOrEmpty)
         {
             no *= objective.ClassWeights[0];

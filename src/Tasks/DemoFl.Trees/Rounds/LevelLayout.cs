@@ -12,7 +12,7 @@ internal sealed class LevelLayout
     /// <param name="kind">The kind of request.</param>
     public LevelLayout(TreeProgress progress, LevelKind kind = LevelKind.Usual)
     {
-        QualityLength = progress.LacksQuality ? TreeValidation.LengthOf(progress.Task.Objective) : 0;
+        QualityLength = progress.LacksQuality ? TreeValidation.LengthOf(progress.Task.Objective, progress.Settings) : 0;
         Columns = Subsampling.ColumnsOf(progress.Features.Length, progress.Settings, progress.Round);
         Offsets = new int[Columns.Length];
         for (int i = 0; i < Columns.Length; i++)

@@ -26,7 +26,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
     /// <summary>Each row's weight; empty if all are 1.</summary>
     public float[] Weights { get; private init; } = [];
 
-    /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
+    /// <summary>Reads the dataset, skipping rows that lack a target, fail the filter or have the weight 0.</summary>
     /// <remarks>
     /// If it clamps, only a missing column is a mismatch. The owner's approvals are checked for a run that begins, since all of its
     /// parties answer its first round.
@@ -78,11 +78,14 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         rows.TrackPersons(source.Person);
         rows.SurveyValues();
         var labelled = new LabelledRows(rows);
+        List<int> own = [];
         while (labelled.Read())
         {
             cancellation.ThrowIfCancellationRequested();
-            if (IsOwn(labelled.Number) && !double.IsNaN(rows[target]))
+            bool isOwn = labelled.Number % source.Parts == source.Part;
+            if (isOwn && !double.IsNaN(rows[target]) && weighing?.ValueIn(rows, source.Path) != 0)
             {
+                own.Add(labelled.Number);
                 inputs.WriteUnrounded(rows, row);
                 sample.Offer(values.Count, row);
                 values.Add(row);
@@ -122,12 +125,11 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             return table;
         }
 
-        int[] own = [.. labelled.Kept.Where(IsOwn)];
         var persons = everyone!.Among(own);
         if (salt is not null)
         {
             using var again = source.Open(schema, fields);
-            versions = versions.SetItems(SketchByPerson(again, own, persons, sketches, salt.Value, cancellation));
+            versions = versions.SetItems(SketchByPerson(again, [.. own], persons, sketches, salt.Value, cancellation));
         }
 
         return table with
@@ -136,8 +138,6 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons),
             Versions = versions,
         };
-
-        bool IsOwn(int number) => number % source.Parts == source.Part;
     }
 
     /// <summary>Empty sketches, keyed as the log knows the columns, so that another name or order of categories hides no change.</summary>

@@ -61,7 +61,7 @@ internal sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSub
         long levelRound = histograms;
         if (validates)
         {
-            levelRound += TreeValidation.LengthOf(task.Objective);
+            levelRound += TreeValidation.LengthOf(task.Objective, settings);
         }
 
         return Math.Max(Math.Max(binningRound, rankingRound), levelRound);

@@ -58,6 +58,8 @@ internal sealed record TreeSettings
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RowWeights { get; init; }
 
+    internal bool HasRowWeights => RowWeights is not null;
+
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
     internal TreeSettings Validated()
     {

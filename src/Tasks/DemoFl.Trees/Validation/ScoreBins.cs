@@ -13,6 +13,8 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
     /// <summary>A bin has at least one in this many rows. Finer ranks would disclose more and hardly change the AUC.</summary>
     private const int Shares = 512;
 
+    public int Count => starts.Length;
+
     /// <summary>Merges neighbouring cells, which together have at least <paramref name="minRows"/> rows.</summary>
     public static ScoreBins Of(ScoreCells cells, long[] counts, int minRows)
     {
@@ -75,10 +77,13 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
         log.Write(largest);
     }
 
+    /// <summary>The index of a probability's bin.</summary>
+    public int IndexOf(float probability) => ScoreCells.IndexOf(starts, probability);
+
     /// <summary>Twice the one-based mid-rank of a probability's bin, which is an integer.</summary>
     public long DoubledRankOf(float probability)
     {
-        int bin = ScoreCells.IndexOf(starts, probability);
+        int bin = IndexOf(probability);
         return (bin == 0 ? 0 : ends[bin - 1]) + 1 + ends[bin];
     }
 
@@ -90,6 +95,28 @@ internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long>
             ClassMetrics.AucOf(doubledRanks / 2, positives, negatives),
             Math.Min(0.5, Math.Min(falseTies, Math.Min(positives, negatives) * largest) / (2 * positives * negatives))
         );
+    }
+
+    /// <summary>The same for rows with weights. A pair of a positive and a negative row counts with the product of theirs.</summary>
+    /// <param name="weights">For each bin, the sum of the weights of its negative rows, and then that of its positive ones.</param>
+    public (double Auc, double Error) WeightedAucOf(ReadOnlySpan<long> weights)
+    {
+        double negatives = 0;
+        double positives = 0;
+        double ordered = 0;
+        double doubtful = 0;
+        for (int bin = 0; bin < Count; bin++)
+        {
+            double negative = weights[2 * bin];
+            double positive = weights[(2 * bin) + 1];
+            long rows = ends[bin] - (bin == 0 ? 0 : ends[bin - 1]);
+            ordered += positive * (negatives + (negative / 2));
+            doubtful += rows <= largest ? positive * negative / 2 : 0;
+            negatives += negative;
+            positives += positive;
+        }
+
+        return (ordered / (positives * negatives), doubtful / (positives * negatives));
     }
 
     private static double PairsOf(long rows) => rows * (rows - 1.0) / 2;

@@ -6,7 +6,8 @@ namespace DemoFl.Trees;
 /// <summary>
 /// The pooled AUC of a run's final model, without counts by class. Parties first count their held-out rows by predicted probability, in
 /// cells that are refined until none is crowded. The coordinator merges the cells into bins of at least min-rows rows. Each party then
-/// sends, for each class, its number of rows and the sum of their bins' mid-ranks (Mann-Whitney). Immutable.
+/// sends, for each class, its number of rows and the sum of their bins' mid-ranks (Mann-Whitney). With row weights, which only
+/// local runs have, it sends the weights of the negative and the positive rows in each bin instead. Immutable.
 /// </summary>
 /// <param name="Rounds">The boosting rounds of the model.</param>
 /// <param name="Cells">The cells of each scored class, until there are bins.</param>
@@ -26,10 +27,13 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
     /// <summary>A bound on the error of <see cref="Auc"/>, which counts rows in one bin as ties.</summary>
     public double Error { get; init; } = double.NaN;
 
+    /// <summary>The factor that converts a row's weight to fixed point; null in a run without row weights.</summary>
+    public double? ToWeight { get; init; }
+
     public bool IsDone => Cells.IsEmpty && Bins.IsEmpty;
 
     /// <summary>The vector length. It is odd, which tells it from that of a level round without validation.</summary>
-    public int Length => (Cells.Sum(cells => cells.Starts.Length) + (2 * Bins.Length)) | 1;
+    public int Length => (Cells.Sum(cells => cells.Starts.Length) + Bins.Sum(LengthOf)) | 1;
 
     /// <summary>The ranking that a run needs if it ends now; null if it needs none, or has it.</summary>
     public static ScoreRanking? Pending(TreeProgress progress)
@@ -43,7 +47,12 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
             progress.Ranking is { } begun && begun.Rounds == progress.ModelRounds
                 ? begun
                 : new ScoreRanking(progress.ModelRounds, [.. Enumerable.Repeat(ScoreCells.Coarsest, progress.Outputs)]);
-        return ranking.IsDone || progress.LacksQuality || progress.Growing[0].Depth > 0 ? null : ranking;
+        if (ranking.IsDone || progress.LacksQuality || progress.Growing[0].Depth > 0)
+        {
+            return null;
+        }
+
+        return progress.Settings.HasRowWeights ? ranking with { ToWeight = progress.Units!.ToWeight } : ranking;
     }
 
     /// <summary>Reads the output of <see cref="Write"/>.</summary>
@@ -87,11 +96,11 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
     }
 
     /// <summary>One party's answer.</summary>
-    public long[] Measure(Objective objective, IEnumerable<(float[] Margins, float Target)> rows)
+    public long[] Measure(Objective objective, IEnumerable<HeldOutRow> rows)
     {
         long[] answer = new long[Length];
         int[] scored = [.. ClassMetrics.ScoredClasses(objective.Outputs)];
-        foreach (var (margins, target) in rows)
+        foreach (var (margins, target, weight) in rows)
         {
             float[] probabilities = TreeLoss.Predict(objective, margins);
             for (int i = 0, offset = 0; i < Cells.Length; offset += Cells[i++].Starts.Length)
@@ -99,7 +108,16 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
                 answer[offset + ScoreCells.IndexOf(Cells[i].Starts, probabilities[scored[i]])]++;
             }
 
-            if (!Bins.IsEmpty && Array.IndexOf(scored, (int)target) is >= 0 and var own)
+            if (ToWeight is { } toWeight)
+            {
+                for (int i = 0, offset = 0; i < Bins.Length; offset += LengthOf(Bins[i++]))
+                {
+                    int bin = Bins[i].IndexOf(probabilities[scored[i]]);
+                    int positive = scored[i] == (int)target ? 1 : 0;
+                    answer[offset + (2 * bin) + positive] += (long)Math.Round(weight * toWeight);
+                }
+            }
+            else if (!Bins.IsEmpty && Array.IndexOf(scored, (int)target) is >= 0 and var own)
             {
                 answer[2 * own]++;
                 answer[(2 * own) + 1] += Bins[own].DoubledRankOf(probabilities[scored[own]]);
@@ -120,8 +138,7 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
 
         if (Cells.IsEmpty)
         {
-            var byClass = Bins.Select((bins, i) => bins.AucOf(sum[2 * i], sum[(2 * i) + 1]));
-            var areas = byClass.Where(area => !double.IsNaN(area.Auc)).ToArray();
+            var areas = AreasOf(sum).Where(area => !double.IsNaN(area.Auc)).ToArray();
             return areas.Length == 0
                 ? new(Rounds, [])
                 : new(Rounds, []) { Auc = areas.Average(area => area.Auc), Error = areas.Average(area => area.Error) };
@@ -155,5 +172,18 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
 
         var merged = Cells.Select((cells, i) => ScoreBins.Of(cells, counts[i], minRows));
         return new(Rounds, []) { Bins = [.. merged] };
+    }
+
+    /// <summary>The number of a class's values in the round of the ranks.</summary>
+    private int LengthOf(ScoreBins bins) => ToWeight is null ? 2 : 2 * bins.Count;
+
+    private IEnumerable<(double Auc, double Error)> AreasOf(long[] sum)
+    {
+        int offset = 0;
+        foreach (var bins in Bins)
+        {
+            yield return ToWeight is null ? bins.AucOf(sum[offset], sum[offset + 1]) : bins.WeightedAucOf(sum.AsSpan(offset));
+            offset += LengthOf(bins);
+        }
     }
 }

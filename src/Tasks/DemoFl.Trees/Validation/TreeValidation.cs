@@ -6,6 +6,7 @@ namespace DemoFl.Trees;
 /// <summary>
 /// The metrics of each boosting round on held-out rows, summed over all parties. Regression sends <see cref="ErrorSums"/>. Classification
 /// sends the row count, the number of correct predictions, and the sums of the rows' class weights and weighted log losses.
+/// A run with row weights sends the sums of <see cref="WeightedValidation"/> instead.
 /// </summary>
 internal sealed class TreeValidation(TreeProgress progress)
 {
@@ -13,11 +14,24 @@ internal sealed class TreeValidation(TreeProgress progress)
         LossAt = WeightsAt + ExactSum.Words;
 
     /// <summary>The number of values in a party's answer.</summary>
-    public static int LengthOf(Objective objective) => objective.IsRegression ? ErrorSums.Words : LossAt + ExactSum.Words;
+    public static int LengthOf(Objective objective, TreeSettings settings)
+    {
+        if (settings.HasRowWeights)
+        {
+            return WeightedValidation.Length;
+        }
+
+        return objective.IsRegression ? ErrorSums.Words : LossAt + ExactSum.Words;
+    }
 
     /// <summary>One party's sums for the current model.</summary>
-    public long[] Measure(IEnumerable<(float[] Margins, float Target)> rows)
+    public long[] Measure(IEnumerable<HeldOutRow> rows)
     {
+        if (progress.Settings.HasRowWeights)
+        {
+            return new WeightedValidation(progress).Measure(rows);
+        }
+
         var objective = progress.Task.Objective;
         if (objective.IsRegression)
         {
@@ -25,10 +39,10 @@ internal sealed class TreeValidation(TreeProgress progress)
             return new ErrorSums(progress.TargetUnit).Measure([.. predictions]);
         }
 
-        long[] words = new long[LengthOf(objective)];
+        long[] words = new long[LengthOf(objective, progress.Settings)];
         var weights = default(ExactSum);
         var loss = default(ExactSum);
-        foreach (var (margins, target) in rows)
+        foreach (var (margins, target, _) in rows)
         {
             float[] probabilities = TreeLoss.Predict(objective, margins);
             double weight = objective.ClassWeights.IsDefaultOrEmpty ? 1 : objective.ClassWeights[(int)target];
@@ -47,6 +61,11 @@ internal sealed class TreeValidation(TreeProgress progress)
     /// <exception cref="UnusableSumException">The sums are inconsistent.</exception>
     public TreeQuality Read(ReadOnlySpan<long> sum)
     {
+        if (progress.Settings.HasRowWeights)
+        {
+            return new WeightedValidation(progress).Read(sum);
+        }
+
         if (progress.Task.Objective.IsRegression)
         {
             var errors = new ErrorSums(progress.TargetUnit).Read(sum);
