@@ -1,6 +1,6 @@
 """A stack either gives each party the update that it makes alone, or says why it cannot. No program takes part."""
 
-import random
+import functools
 
 import numpy as np
 import pytest
@@ -12,25 +12,13 @@ SIZES = [9, 5, 1, 8]
 SETTINGS = dict(batch_size=4, momentum=0.5, weight_decay=0.01, proximal=0.1, repeatable=True)
 
 
-class Apply(nn.Module):
-    def __init__(self, function):
-        super().__init__()
-        self.function = function
-
-    def forward(self, inputs):
-        return self.function(inputs)
-
-
-class Prepared(nn.Linear):
-    """Calls a function on itself before each pass."""
-
-    def __init__(self, prepare):
+class Noisy(nn.Linear):
+    def __init__(self):
         super().__init__(3, 2)
-        self.prepare = prepare
+        self.generator = np.random.default_rng(0)
 
     def forward(self, inputs):
-        self.prepare(self)
-        return super().forward(inputs)
+        return super().forward(inputs) + 1e-7 * self.generator.normal()
 
 
 def mlp(*layers):
@@ -46,12 +34,6 @@ def with_plans(trainers):
     return [(trainer, plan(seed=seed, **SETTINGS)) for seed, trainer in enumerate(trainers)]
 
 
-def penalised(weights_of):
-    model = mlp()
-    weights = weights_of(model)
-    return trainers_of(model, loss=lambda output, target: F.cross_entropy(output, target) + 1e-4 * sum(w.square().sum() for w in weights()))
-
-
 def with_frozen_layer():
     model = mlp()
     model[0].requires_grad_(False)
@@ -60,10 +42,10 @@ def with_frozen_layer():
 
 @pytest.mark.parametrize("make", [
     lambda: trainers_of(mlp(), loss=nn.CrossEntropyLoss(torch.tensor([1.0, 5.0]))),
-    lambda: penalised(lambda model: model.parameters),
-    lambda: trainers_of(nn.Sequential(Apply(lambda inputs: inputs.div_(2)), mlp())),
+    lambda: trainers_of(mlp(nn.LayerNorm(4)), loss=functools.partial(F.cross_entropy, reduction="sum")),
+    lambda: trainers_of(nn.Sequential(nn.ReLU(inplace=True), mlp())),
     with_frozen_layer,
-], ids=["class weights", "own penalty", "inputs changed in place", "frozen layer"])
+], ids=["class weights", "summed", "inputs changed in place", "frozen layer"])
 def test_each_party_gets_the_update_that_it_makes_alone_and_keeps_its_data(make):
     trainers = make()
     start = start_of(trainers[0])
@@ -80,10 +62,19 @@ def test_each_party_gets_the_update_that_it_makes_alone_and_keeps_its_data(make)
         assert (update.loss_sum, update.correct) == (pytest.approx(alone.loss_sum, abs=1e-5), alone.correct)
 
 
-def with_padding():
-    """The first party's texts are not padded."""
-    model = nn.Sequential(nn.Embedding(4, 2, padding_idx=0), nn.Flatten(), nn.Linear(6, 2))
-    return trainers_of(model, inputs=lambda party, size: torch.randint(int(party == 0), 4, (size, 3)))
+def with_embedding():
+    model = nn.Sequential(nn.Embedding(4, 2), nn.Flatten(), nn.Linear(6, 2))
+    return trainers_of(model, inputs=lambda party, size: torch.randint(-int(party == 1), 4, (size, 3)))
+
+
+def with_counting_loss():
+    state = {"calls": 0}
+
+    def loss(output, target):
+        state["calls"] += 1
+        return F.cross_entropy(output, target) * (1 if state["calls"] < 9 else 2)
+
+    return trainers_of(mlp(), loss=loss)
 
 
 def with_metric_of_weights():
@@ -91,30 +82,22 @@ def with_metric_of_weights():
     return trainers_of(model, metrics={"norm": lambda output, target: (model[0].weight.norm(), 1)})
 
 
-def kept_weights(model):
-    return list(model.parameters()).copy
-
-
-def clip_gradient(hidden):
-    if hidden.requires_grad:
-        hidden.register_hook(lambda gradient: gradient.clamp(-1, 1))
-    return hidden
-
-
-def constrain(layer):
-    layer.weight.data = layer.weight.data.clamp(-1, 1)
+def changed(change):
+    model = mlp()
+    loss = nn.CrossEntropyLoss()
+    change(model, loss)
+    return trainers_of(model, loss=loss)
 
 
 @pytest.mark.parametrize("make, reason", [
-    (with_padding, "padding_idx"),
-    (lambda: penalised(kept_weights), "reads weights"),
-    (with_metric_of_weights, "reads weights"),
-    (lambda: trainers_of(mlp(Apply(lambda hidden: hidden * (random.random() > 0.01)))), "random numbers"),
-    (lambda: trainers_of(mlp(Apply(lambda hidden: hidden + 1e-6 * np.random.randn()))), "random numbers"),
-    (lambda: trainers_of(mlp(Apply(clip_gradient))), "hooks"),
-    (lambda: trainers_of(Prepared(lambda layer: setattr(layer, "calls", getattr(layer, "calls", 0) + 1))), "own attributes"),
-    (lambda: trainers_of(Prepared(constrain)), r"\.data"),
-], ids=["padding", "kept weights", "metric", "random", "numpy", "hook", "counter", "constraint"])
+    (with_embedding, "Embedding is not among"),
+    (lambda: trainers_of(Noisy()), "Noisy is not among"),
+    (with_counting_loss, "the loss is not among"),
+    (lambda: trainers_of(mlp(), forward=lambda model, batch: (model(batch[0]), batch[1])), "forward="),
+    (with_metric_of_weights, "a metric reads"),
+    (lambda: changed(lambda model, loss: loss.register_forward_hook(lambda *_: None)), "hooks"),
+    (lambda: changed(lambda model, loss: setattr(model[1], "forward", torch.sin)), "hooks"),
+], ids=["embedding", "generator", "counter", "forward", "metric", "hook", "replaced method"])
 def test_a_difference_that_one_batch_hides_is_refused(make, reason):
     trainers = make()
 
@@ -133,3 +116,12 @@ def test_a_layer_that_is_frozen_after_the_first_round_is_not_trained():
 
     with pytest.raises(CannotStack, match="trained parameters"):
         group.train(start, with_plans(trainers))
+
+
+@pytest.mark.parametrize("label", [-1, 2])
+def test_a_class_outside_the_output_fails_as_it_does_alone(label):
+    trainers = trainers_of(mlp())
+    trainers[1]._dataset._data.tensors[1][0] = label
+
+    with pytest.raises((IndexError, RuntimeError), match="out of bounds"):
+        Group(trainers[0]).train(start_of(trainers[0]), with_plans(trainers))

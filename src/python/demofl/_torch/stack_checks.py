@@ -1,39 +1,67 @@
-"""Finds the modules and losses for which a vectorised pass would not give each party the update that it makes alone."""
+"""Admits only the modules and losses for which a vectorised pass is known to give each party the update that it makes alone.
+
+A stack runs Python code once for all of its parties, which would thus share each draw and each counter. And ``vmap`` joins the parties'
+embeddings into one table, in which an index out of range is a neighbour's row. No trial with one batch can rule such things out.
+"""
 
 from __future__ import annotations
 
 import contextlib
-import pickle
-import random
-from typing import Any, Collection, Dict, Iterator, List, Optional, Sequence
+import functools
+from typing import Any, Collection, Iterator, List, Sequence
 
 import numpy as np
 import torch
-from torch.overrides import TorchFunctionMode
+from torch import nn
+from torch.nn import functional
 
 from .._serving.failures import NotFinite
 from ..trainer import Evaluation
+from .forward import DefaultForward
 from .loop import Loop
 from .objective import NO_EXAMPLES
 from .stacked import StackedModule
 
+_LAYERS = (
+    nn.Sequential, nn.Identity, nn.Flatten, nn.Unflatten, nn.Linear, nn.Conv1d, nn.Conv2d, nn.Conv3d, nn.LayerNorm, nn.GroupNorm,
+    nn.MaxPool1d, nn.MaxPool2d, nn.MaxPool3d, nn.AvgPool1d, nn.AvgPool2d, nn.AvgPool3d, nn.AdaptiveAvgPool1d, nn.AdaptiveAvgPool2d,
+    nn.AdaptiveAvgPool3d, nn.ReLU, nn.ReLU6, nn.LeakyReLU, nn.ELU, nn.SELU, nn.GELU, nn.SiLU, nn.Softplus, nn.Tanh, nn.Sigmoid, nn.Softmax,
+    nn.LogSoftmax)
+_LOSS_CLASSES = (nn.CrossEntropyLoss, nn.NLLLoss, nn.BCEWithLogitsLoss, nn.BCELoss, nn.MSELoss, nn.L1Loss, nn.SmoothL1Loss, nn.HuberLoss)
+_LOSS_FUNCTIONS = (
+    functional.cross_entropy, functional.nll_loss, functional.binary_cross_entropy_with_logits, functional.binary_cross_entropy,
+    functional.mse_loss, functional.l1_loss, functional.smooth_l1_loss, functional.huber_loss)
+_HOOKS = ("_forward_hooks", "_forward_pre_hooks", "_backward_hooks", "_backward_pre_hooks")
 _TOLERANCE = {"cpu": 1e-4}
 """Relative to the largest value, by the kind of device."""
 _TOLERANCE_ELSEWHERE = 0.01  # a GPU may multiply with ten bits
 _BOOKKEEPING = frozenset(vars(torch.nn.Module())) - {"training"}
-_READS_WEIGHTS = "the loss or a metric reads weights that it does not get from the module at each step"
+_READS_WEIGHTS = "a metric reads the module's weights"
 
 
 class CannotStack(Exception):
     """Says why parties train alone."""
 
 
+def require_known(loop: Loop) -> None:
+    """Raises CannotStack unless a step runs only PyTorch's own code, and none that draws random numbers or looks up rows."""
+    layers = list(loop.model.modules())
+    for layer in layers:
+        if type(layer) not in _LAYERS:
+            raise CannotStack(f"{type(layer).__name__} is not among the layers that are known to be safe in a vectorised pass")
+    if not isinstance(loop.forward, DefaultForward):
+        raise CannotStack("the trainers have forward=")
+    loss = loop.objective._loss
+    if not _is_known_loss(loss):
+        raise CannotStack("the loss is not among those of PyTorch that are known to be safe in a vectorised pass")
+    if any(_runs_other_code(layer) for layer in [*layers, loss] if isinstance(layer, nn.Module)):
+        raise CannotStack("the module or the loss has hooks")
+
+
 def require_plain(model: torch.nn.Module, names: Collection[str]) -> None:
     """Raises CannotStack unless the job's tensors are all that training changes. A user may freeze a layer between two rounds."""
     if any(True for _ in model.buffers()):
         raise CannotStack("the module has buffers")
-    if any(layer._forward_hooks or layer._forward_pre_hooks or layer._backward_hooks for layer in model.modules()):
-        raise CannotStack("the module has hooks")
     trained = {name: weight for name, weight in model.state_dict(keep_vars=True).items() if weight.requires_grad}
     if len(set(trained.values())) < len(trained):
         raise CannotStack("the module has tied weights")
@@ -45,9 +73,8 @@ def require_same_step(loop: Loop, stack: StackedModule, fields: Sequence[torch.T
     """Raises unless the vectorised pass gives this batch the gradient and the figures of the plain module."""
     weights = list(stack.start.values())
     size = len(fields[0])
-    with _without_side_effects(loop):
-        output, target = loop.forward(loop.model, tuple(field.to(loop.device, copy=True) for field in fields))
-        loss = loop.objective.loss(output, target)
+    output, target = loop.forward(loop.model, tuple(field.to(loop.device, copy=True) for field in fields))
+    loss = loop.objective.loss(output, target)
     expected = torch.autograd.grad(loss, weights)
     expected_figures = loop.objective.add(NO_EXAMPLES, size, loss, output, target)
 
@@ -58,8 +85,6 @@ def require_same_step(loop: Loop, stack: StackedModule, fields: Sequence[torch.T
             figures = loop.objective.add(NO_EXAMPLES, size, losses[1], outputs[1], targets[1])
         except NotFinite:
             raise CannotStack(_READS_WEIGHTS) from None
-    if loss.isfinite() and not losses.isfinite().all():
-        raise CannotStack(_READS_WEIGHTS)
 
     tolerance = _TOLERANCE.get(torch.device(loop.device).type, _TOLERANCE_ELSEWHERE)
     largest = max(float(gradient.abs().max()) for gradient in expected)
@@ -75,7 +100,7 @@ def settings_of(loop: Loop) -> List[Any]:
     settings: List[Any] = []
     loss: Any = loop.objective._loss
     for holder in [*loop.model.modules(), *(loss.modules() if isinstance(loss, torch.nn.Module) else [loss])]:
-        attributes = getattr(holder, "__dict__", {})
+        attributes = holder.keywords if isinstance(holder, functools.partial) else getattr(holder, "__dict__", {})
         values = [value for name, value in attributes.items() if name not in _BOOKKEEPING]
         for value in [*values, *attributes.get("_parameters", {}).values(), *attributes.get("_buffers", {}).values()]:
             if isinstance(value, (int, float, str)):
@@ -87,35 +112,15 @@ def settings_of(loop: Loop) -> List[Any]:
     return settings
 
 
-class _Unvectorisable(TorchFunctionMode):
-    """Refuses calls that ``vmap`` gets wrong without an error, which one batch need not show."""
-
-    def __torch_function__(self, func: Any, types: Any, args: Sequence[Any] = (), kwargs: Optional[Dict[str, Any]] = None) -> Any:
-        kwargs = kwargs or {}
-        if func is torch.nn.functional.embedding and kwargs.get("padding_idx") is not None:
-            raise CannotStack("an embedding has a padding_idx, which a vectorised pass would train")
-        if func is torch.Tensor.register_hook:
-            raise CannotStack("the module has hooks")
-        if getattr(func, "__self__", None) is torch.Tensor.data:  # PyTorch 1 would crash
-            raise CannotStack("the module or the loss uses a tensor's .data")
-        return func(*args, **kwargs)
+def _is_known_loss(loss: Any) -> bool:
+    function = loss.func if type(loss) is functools.partial else loss
+    return type(loss) in _LOSS_CLASSES or any(function is known for known in _LOSS_FUNCTIONS)
 
 
-@contextlib.contextmanager
-def _without_side_effects(loop: Loop) -> Iterator[None]:
-    """A stack runs Python code once for all of its parties, which would thus share each draw and each attribute."""
-    generators = _generator_states()
-    settings = settings_of(loop)
-    with _Unvectorisable():
-        yield
-    if _generator_states() != generators:
-        raise CannotStack("the module or the loss draws random numbers")
-    if settings_of(loop) != settings:
-        raise CannotStack("the module or the loss changes its own attributes or weights")
-
-
-def _generator_states() -> bytes:
-    return pickle.dumps((random.getstate(), np.random.get_state(), torch.get_rng_state().numpy()))
+def _runs_other_code(layer: nn.Module) -> bool:
+    """Whether a hook, also one for all modules, or an attribute adds to the code of the layer's class."""
+    has_hooks = any(getattr(layer, kind, None) or getattr(nn.modules.module, f"_global{kind}", None) for kind in _HOOKS)
+    return has_hooks or any(map(callable, vars(layer).values()))
 
 
 @contextlib.contextmanager

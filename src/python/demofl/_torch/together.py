@@ -12,7 +12,7 @@ from ..pytorch import PyTorchTrainer, sgd
 from ..trainer import Evaluation, Parameters, Plan, Update
 from .data import shuffler_of
 from .forward import DefaultForward
-from .stack_checks import CannotStack, require_plain, require_same_step
+from .stack_checks import CannotStack, require_known, require_plain, require_same_step
 from .stacked import Rows, StackedModule
 
 _STACKED_VALUES = {"cpu": 1 << 19}
@@ -54,6 +54,7 @@ class Group:
     def train(self, parameters: Parameters, parties: Sequence[Tuple[PyTorchTrainer, Plan]]) -> List[Tuple[memoryview, Update]]:
         """Each party's trained vector, and its update without parameters. Any exception means that they must train alone."""
         first = self._first
+        require_known(first._loop)
         plans = [trainer._steps.scheduled(plan) for trainer, plan in parties]
         if len({plan.learning_rate for plan in plans}) > 1:
             raise CannotStack("schedule= gives them different learning rates")
@@ -90,7 +91,7 @@ def _whole_of(data: Any) -> Any:
 def _identity_of(loss: Any) -> Hashable:
     """Each trainer may have its own instance of one of PyTorch's losses."""
     is_builtin = isinstance(loss, torch.nn.Module) and type(loss).__module__ == "torch.nn.modules.loss"
-    if is_builtin and not [*loss.buffers(), *loss.children()]:
+    if is_builtin and not [*loss.buffers(), *loss.children(), *loss._forward_hooks, *loss._forward_pre_hooks]:
         return type(loss), tuple(item for item in vars(loss).items() if not item[0].startswith("_"))
     return id(loss)
 

@@ -137,7 +137,7 @@ def test_a_party_that_diverges_ends_the_run_as_it_does_alone():
 
 @pytest.mark.parametrize("arguments_of, reason", [
     (lambda: dict(parties=sharing(mlp(nn.BatchNorm1d(4)))), "batch norm"),
-    (lambda: dict(parties=sharing(mlp(nn.Dropout()))), "random"),
+    (lambda: dict(parties=sharing(mlp(nn.Dropout()))), "Dropout"),
     (lambda: dict(parties=sharing(mlp(), optimizer=torch.optim.Adam)), "optimizer="),
     (lambda: dict(parties=[trainer_of(mlp(), part) for part in PARTS]), "do not share one module"),
     (lambda: dict(parties=6, trainer=lambda index: trainer_of(mlp(), PARTS[index])), "do not share one module"),
