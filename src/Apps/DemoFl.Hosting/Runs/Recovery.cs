@@ -24,7 +24,7 @@ internal sealed record Recovery(LeaderKill Kill, RunResult Run)
     {
         int processes = Math.Min(job.Parties, job.Processes);
         int left = job.Parties - ((job.Parties + processes - 1) / processes);
-        return job.Delivery.HasLeaders && processes > job.Leaders && (int)Math.Ceiling(left * job.Fraction) >= job.KMin;
+        return job.Delivery.HasLeaders && processes > job.Leaders && SampleSize.Of(left, job.Fraction) >= job.KMin;
     }
 
     public override string ToString() => Kill.Round is not { } round ? "no leader was killed: the run ended first"

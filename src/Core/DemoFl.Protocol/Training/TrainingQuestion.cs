@@ -47,7 +47,7 @@ internal sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStag
         // Limited by the bits left per value in the ring (DESIGN section 6) and by the message size.
         long room = rules.Delivery.HasLeaders ? rules.Encoding.MostParties : RoundSpec.MaxParticipants;
         int most = (int)Math.Min(eligible, Math.Min(RoundSpec.MaxParticipants, room));
-        return Math.Clamp((int)Math.Ceiling(eligible * rules.Fraction), Math.Min(rules.KMin, most), most);
+        return Math.Clamp(SampleSize.Of(eligible, rules.Fraction), Math.Min(rules.KMin, most), most);
     }
 
     /// <inheritdoc/>

@@ -74,7 +74,7 @@ internal sealed class OwnerGuarantee(SiteSettings host, string name, JobOffer jo
             .. members.Where(entry => Allows(named, entry) && Allows(_trust?.Store?.Current.Content.Candidates, entry)),
         ];
         double parties = NumberOf(CommonKeys.Parties.Key) ?? job.Terms.KMin;
-        double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
+        int selected = SampleSize.Of((int)parties, NumberOf(ModelKeys.Fraction.Key) ?? 1);
         bool hasGroups = Declarations.Find(job.Brief.Declaration) is { HasFixedGroups: true };
         bool needsEveryParty = hasGroups || selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
         needsEveryParty |= job.Terms.HasFixedParties && (!job.Terms.HasGroups || parties < 2 * job.Terms.KMin);

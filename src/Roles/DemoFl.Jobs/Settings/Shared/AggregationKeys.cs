@@ -71,7 +71,7 @@ internal static class AggregationKeys
     };
 
     /// <summary>The number of parties in a round.</summary>
-    public static int Selected(this JobValues v) => (int)Math.Ceiling(v.Parties * v.Fraction);
+    public static int Selected(this JobValues v) => SampleSize.Of(v.Parties, v.Fraction);
 
     /// <summary>The nodes' lowest k-min in a local run, whose user owns all data and consents by writing the job.</summary>
     public static int LocalFloor(this JobValues v, int floor) => v.Get(AllowsTwo) ? TwoSites.Lowered(floor) : floor;
