@@ -6,6 +6,7 @@ from typing import Any, Callable, Mapping, Tuple
 
 import numpy as np
 
+from ._vectors import float32_of
 from .trainer import Parameters
 
 BRANCHES = (Mapping, list, tuple)
@@ -22,7 +23,7 @@ def flatten(tree: Any) -> Parameters:
         if name in arrays:
             raise ValueError(f"two parameters have the path '{name}'; rename the key that contains a dot")
         try:
-            arrays[name] = np.asarray(leaf, np.float32)
+            arrays[name] = float32_of(leaf)
         except (TypeError, ValueError):
             raise TypeError(f"the parameter '{name}' is a {type(leaf).__name__}; give arrays in dicts, lists or tuples") from None
 

@@ -5,8 +5,9 @@ from __future__ import annotations
 import collections
 import hashlib
 import math
+import sys
 import weakref
-from typing import Deque, Dict, Iterable, Iterator, Mapping, Tuple
+from typing import Any, Deque, Dict, Iterable, Iterator, Mapping, Tuple
 
 import numpy as np
 
@@ -101,6 +102,15 @@ def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
 def pack(arrays: Mapping[str, np.ndarray], shapes: Mapping[str, Shape]) -> Iterator[bytes]:
     """Checks names and shapes at once, then gives the vector's bytes in pieces, tensors in the order of ``shapes``."""
     return pieces_of(buffers_of(arrays, shapes))
+
+
+def float32_of(values: Any) -> np.ndarray:
+    """NumPy cannot read a PyTorch tensor in bfloat16, on a device or with a gradient."""
+    torch = sys.modules.get("torch")
+    if torch is not None and torch.is_tensor(values):
+        values = values.detach().cpu()
+        values = values.float() if values.is_floating_point() else values
+    return np.asarray(values, np.float32)
 
 
 def buffers_of(arrays: Mapping[str, np.ndarray], shapes: Mapping[str, Shape]) -> Iterator[memoryview]:

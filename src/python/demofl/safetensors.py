@@ -10,6 +10,7 @@ from typing import Any, Dict, Iterable, Mapping, Optional
 
 import numpy as np
 
+from ._vectors import float32_of
 from .trainer import Parameters
 
 _MAX_HEADER_BYTES = 16 * 1024 * 1024
@@ -65,7 +66,7 @@ def save(
         header["__metadata__"][key] = json.dumps(names)
     arrays, at = [], 0
     for name, tensor in tensors.items():
-        array = np.ascontiguousarray(tensor, dtype="<f4").reshape(np.shape(tensor))
+        array = np.ascontiguousarray(float32_of(tensor), dtype="<f4").reshape(np.shape(tensor))
         header[name] = {"dtype": "F32", "shape": list(array.shape), "data_offsets": [at, at + array.nbytes]}
         arrays.append(array)
         at += array.nbytes

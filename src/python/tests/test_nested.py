@@ -34,3 +34,11 @@ def test_a_list_of_numbers_is_one_array():
 def test_a_tree_that_does_not_fit_is_refused(call, words):
     with pytest.raises((TypeError, ValueError), match=words):
         call()
+
+
+def test_tensors_that_numpy_cannot_read_are_converted():
+    torch = pytest.importorskip("torch")
+
+    arrays = flatten({"a": torch.full((2,), 1.5, dtype=torch.bfloat16), "b": torch.nn.Parameter(torch.ones(1))})
+
+    assert {name: array.tolist() for name, array in arrays.items()} == {"a": [1.5, 1.5], "b": [1]}
