@@ -6,6 +6,7 @@ import collections
 import contextlib
 import importlib
 import logging
+import math
 import threading
 from typing import Any, Callable, Deque, Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
@@ -15,6 +16,7 @@ from .._serving.figures import figures_of
 from .._serving.ignored_keys import TrackedPlan
 from .._torch.batch_checks import CheckedBatches
 from .._torch.data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
+from .._torch.loop import has_finite_weights
 from .._torch.steps import Proximal, Steps
 from .._torch.weighted_loss import WeightedLoss
 from ..scores import Scores
@@ -96,7 +98,8 @@ class LightningLoop:
         if not self._restart_schedulers:
             settings.warn_of_restart(trainer.plan.fields_read)
         losses = by_epoch[max(by_epoch, default=0)]
-        return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
+        mean = math.nan if losses.has_undefined and not has_finite_weights(self._model) else losses.mean
+        return figures_of(losses.examples, {"loss": mean}), data.sample_count(feed.examples)
 
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
         """The values that ``validation_step`` logs, as Lightning reduces them over an epoch. Class weights count over all batches."""
@@ -128,7 +131,9 @@ class LightningLoop:
         if loss is None or in_batch:  # a loss that is logged after the last batch is the module's own total
             loss = _first(logged, "val_loss", "loss")
         means = {name: _first(logged, name, f"val_{name}") for name in self._metrics}
-        means["loss"] = losses.mean if loss is None else loss
+        if loss is None:
+            loss = math.nan if losses.has_undefined else losses.mean
+        means["loss"] = loss
         for name, value in means.items():
             if value is None:
                 raise ValueError(f"validation_step gives no {name}; call self.log('val_{name}', ...) in it")
@@ -195,20 +200,30 @@ class _SizedFeed(_Feed):
 
 
 class _Losses:
-    """The mean of batches' losses, weighted by their sizes."""
+    """The mean of batches' losses, weighted by their sizes. A batch whose targets are all ignored has NaN, and is left out of it."""
 
     def __init__(self) -> None:
         self._sum = 0.0
+        self._in_sum = 0
         self.examples = 0
 
     @property
+    def has_undefined(self) -> bool:
+        return self._in_sum < self.examples
+
+    @property
     def mean(self) -> Optional[float]:
-        return self._sum / self.examples if self.examples else None
+        if self._in_sum:
+            return self._sum / self._in_sum
+        return math.nan if self.examples else None
 
     def add(self, loss: Optional[float], size: int) -> None:
-        if loss is not None:
+        if loss is None:
+            return
+        self.examples += size
+        if not math.isnan(loss):
             self._sum = self._sum + loss * size
-            self.examples += size
+            self._in_sum += size
 
 
 def _listed(option: Any) -> List[Any]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import math
 from dataclasses import dataclass, replace
 from typing import Any, Iterable, List, Optional, Tuple
 
@@ -44,6 +45,7 @@ class Loop:
         for parameter in self.model.parameters():
             parameter.grad = None  # with a stale gradient, the optimizer would move a frozen weight
         total = NO_EXAMPLES
+        has_undefined = False
         seen = 0
         taken = 0
         for number in range(1, plan.epochs + 1) if steps.count is None else itertools.count(1):
@@ -54,14 +56,17 @@ class Loop:
                 if scheduler is not None:
                     scheduler.step()
                 if measure and (number == plan.epochs or steps.count is not None):
-                    total = self.objective.add(total, batch.size, *result)
+                    if math.isnan(result[0].item()):
+                        has_undefined = True
+                    else:
+                        total = self.objective.add(total, batch.size, *result)
                 taken += 1
                 if taken == steps.count:
                     batches.finish()
-                    return total, data.sample_count(max(seen, epoch.examples))
+                    return self._figures(total, has_undefined), data.sample_count(max(seen, epoch.examples))
             seen = epoch.examples
         batches.finish()
-        return total, data.sample_count(seen)
+        return self._figures(total, has_undefined), data.sample_count(seen)
 
     @torch.no_grad()
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
@@ -106,6 +111,12 @@ class Loop:
         output, target = self._forward(batch)
         return self.objective.loss(output, target), output, target
 
+    def _figures(self, total: Evaluation, has_undefined: bool) -> Evaluation:
+        """A batch whose targets are all ignored has a NaN loss, and does no harm. It is left out, unless the NaN has another cause."""
+        if has_undefined and not (total.evaluated > 0 and has_finite_weights(self.model)):
+            return replace(total, loss_sum=math.nan, evaluated=max(total.evaluated, 1))
+        return total
+
     def _forward(self, batch: Batch) -> Tuple[Any, Any]:
         pair = self.forward(self.model, to_device(batch.content, self.device))
         if not isinstance(pair, (tuple, list)) or len(pair) != 2:
@@ -132,3 +143,7 @@ class Loop:
             gradient()
             optimizer.step()
         return first[0]
+
+
+def has_finite_weights(model: torch.nn.Module) -> bool:
+    return all(bool(weight.isfinite().all()) for weight in model.parameters() if weight.requires_grad)
