@@ -119,8 +119,6 @@ def refusal_of(draw):
     option = draw["option"]
     if option == "proximal" or (option == "momentum" and draw["estimator"] != "mlp"):
         return option
-    if draw["estimator"] in ("logistic", "multinomial"):  # it averages local fits instead, if every party has every class
-        return option if option in INEXACT and draw["parties"] == "skewed" else None
     return option if option in INEXACT and (draw["estimator"] in CONVEX or draw["weights"] == "balanced") else None
 
 
@@ -156,15 +154,10 @@ def check(draw):
                 caught.clear()
             trainers, result = run(resume=draw["resume"] == "yes")
     except demofl.Error as error:
-        # If only the party that lacks a class objects, the others may have been asked by then.
-        objecting = calls[:1] if "examples of every class" in str(error) else calls
-        assert refusal_of(draw) and refusal_of(draw) in str(error) and not any(objecting), error
+        assert refusal_of(draw) and refusal_of(draw) in str(error) and not any(calls), error
         return "refused"
     assert not refusal_of(draw), "the draw was not refused"
     assert not any("not converged" in str(warning.message) for warning in caught)
-    if is_convex and not is_pooled:
-        assert any(f"not the pooled fit, because the job's '{draw['option']}'" in str(warning.message) for warning in caught)
-        return "warned"
     if draw["option"] == "weight-decay" and hasattr(estimator, "alpha"):
         estimator = clone(estimator).set_params(alpha=0.03, **({"penalty": "l2"} if getattr(estimator, "penalty", "") is None else {}))
     if draw["option"] == "no-decay":

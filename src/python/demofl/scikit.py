@@ -12,7 +12,7 @@ from sklearn.exceptions import ConvergenceWarning
 
 from . import safetensors
 from ._calls import CallKind
-from ._scikit import averaged, estimators, fingerprint, local
+from ._scikit import estimators, fingerprint, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
 from ._scikit.pooled import TOTALS, PooledFit
 from ._serving import classes as _classes
@@ -44,10 +44,9 @@ class SklearnTrainer:
     if all parties have a ``holdout`` or none has. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
     as an argument of :func:`demofl.run`. Elsewhere it stands for the default, and gives a warning.
 
-    The pooled fit needs exact means over all parties. Convex regressors, and an ``SGDClassifier`` with ``class_weight="balanced"``,
-    therefore refuse ``fraction``, ``compress``, ``ring: 16``, clipped averaging, a robust ``rule``, ``strategy`` and ``epsilon``. Under
-    these keys a ``LogisticRegression`` warns and averages local fits. Its penalty then counts once for each party, and every party needs
-    every class. No estimator takes ``proximal`` or differential privacy per record.
+    The pooled fit needs exact means over all parties. Convex estimators, and an ``SGDClassifier`` with ``class_weight="balanced"``,
+    therefore refuse ``fraction``, ``compress``, ``ring: 16``, clipped averaging, a robust ``rule``, ``strategy`` and ``epsilon``.
+    No estimator takes ``proximal`` or differential privacy per record.
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
@@ -72,7 +71,6 @@ class SklearnTrainer:
         self._start = local.start_of(self._original, self._width, self._classes)
         self._is_convex = isinstance(estimator, estimators.CONVEX)
         self._is_balanced = not self._is_convex and getattr(estimator, "class_weight", None) == "balanced"
-        self._is_exact = True
         self._names_decay = False
         self._keys: Optional[Tuple[str, ...]] = None
         self._state: Dict[str, Shape] = self._pooled().shapes if self._is_convex else {}
@@ -97,12 +95,9 @@ class SklearnTrainer:
         if not CallKind.of_job(job).trains:
             return {**shapes, **{name: shape for name, shape in self._state.items() if name in job.tensors}}
         if self._is_convex and job.tensors and TOTALS not in job.tensors:
-            remedy = "write the start file with save_start(), and begin a new run"
-            averaged.check(self.estimator, self._data, "the start file lacks the solver's tensors", remedy)
-            self._warn_of_ignored(is_pooled=False)
-            return shapes
+            raise self._not_pooled("the start file lacks the solver's tensors", "write it with save_start(), and begin a new run")
         self._check_averaging(job.averaging_keys)
-        self._warn_of_ignored(is_pooled=self._is_exact)
+        self._warn_of_ignored()
         return {**shapes, **self._state}
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -118,11 +113,10 @@ class SklearnTrainer:
         self._set_alpha(decay)
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
-        if TOTALS in parameters and self._is_exact and plan.index > 1 and not self._pooled().has_run(parameters):
+        if self._is_convex and plan.index > 1 and not self._pooled().has_run(parameters):
             # The node does not tell the job's keys to a trainer that has restarted.
-            averaged.check(self.estimator, self._data, "the solver's tensors were not averaged exactly", "remove job keys such as compress")
-            self._is_exact = False
-        if TOTALS in parameters and self._is_exact:
+            raise self._not_pooled("the solver's tensors were not averaged exactly", "remove job keys such as compress")
+        if self._is_convex:
             trained = {**parameters, **self._pooled().train(parameters, plan, order, decay)}
             self._load(trained)
             # After the first round, all parties return the same model.
@@ -182,9 +176,12 @@ class SklearnTrainer:
         return _classes.with_classes({"frozen_fingerprint": fingerprint.text_of(self._original)}, _classes.given(self._classes))
 
     def _start_buffers(self, arrays: Parameters) -> Parameters:
-        """The names of the columns, which the user's arrays have in this trainer's order."""
+        """The names of the columns, which the user's arrays have in this trainer's order, and the solver's empty state."""
         tensors = column_tensors(self._data.columns) if columns_of(arrays) is None else {}
-        return {name: np.zeros(shape) for name, shape in tensors.items()}
+        if not self._is_convex:
+            return {name: np.zeros(shape) for name, shape in tensors.items()}
+        # As in save_start(), the solver's model is no tensor for a server optimiser to step.
+        return {**{name: np.zeros(shape) for name, shape in {**self._state, **tensors}.items()}, **arrays}
 
     def _take_keys(self, keys: Iterable[str]) -> None:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""
@@ -203,16 +200,14 @@ class SklearnTrainer:
     def _sets(self, key: str) -> bool:
         return key in (self._keys or ())
 
-    def _unused_keys(self, is_pooled: bool = False) -> Sequence[str]:
-        unused = ["lr", "batch"] if self._is_convex else []
-        if self._is_convex and is_pooled:
-            unused.append("epochs")
+    def _unused_keys(self) -> Sequence[str]:
+        unused = ["lr", "batch", "epochs"] if self._is_convex else []
         if type(self) is SklearnTrainer:  # a subclass may read it
             unused.append("config")
         return unused
 
-    def _warn_of_ignored(self, is_pooled: bool) -> None:
-        if ignored := list(filter(self._sets, self._unused_keys(is_pooled))):
+    def _warn_of_ignored(self) -> None:
+        if ignored := list(filter(self._sets, self._unused_keys())):
             warn(
                 "trainer-ignores-key", ", ".join(ignored),
                 f"The job sets {', '.join(ignored)}, which scikit-learn's {type(self.estimator).__name__} does not use. Leave that out.")
@@ -237,7 +232,6 @@ class SklearnTrainer:
 
     def _check_averaging(self, keys: Sequence[str]) -> None:
         inexact = [key for key in keys if key != "server-optimizer"]
-        self._is_exact = not inexact
         if self._is_convex and "server-optimizer" in keys:
             warn(
                 "trainer-ignores-key", "server-optimizer",
@@ -245,11 +239,14 @@ class SklearnTrainer:
         if inexact and self._is_convex:
             other = "SGDRegressor()" if self._classes is None else "SGDClassifier(loss='log_loss')"
             cause = f"the job's '{inexact[0]}' rules out the exact mean over all parties"
-            averaged.check(self.estimator, self._data, cause, f"remove that setting, or train an {other}")
-        elif inexact and self._is_balanced:
+            raise self._not_pooled(cause, f"remove that setting, or train an {other}")
+        if inexact and self._is_balanced:
             raise JobRefused(
                 f"class_weight='balanced' needs exact class counts of all parties, which the job's '{inexact[0]}' rules out; give the "
                 "weights as a dict")
+
+    def _not_pooled(self, cause: str, remedy: str) -> JobRefused:
+        return JobRefused(f"a {type(self.estimator).__name__} cannot reach the pooled fit, because {cause}; {remedy}")
 
     def _set_alpha(self, weight_decay: Optional[float]) -> None:
         if hasattr(self._original, "alpha"):
@@ -282,10 +279,6 @@ class SklearnTrainer:
 
     def _train_locally(self, parameters: Parameters, plan: Plan) -> Parameters:
         """Trains ``estimator``, and returns the tensors beside the model that change."""
-        if self._is_convex:
-            averaged.solve(self.estimator, self._data, plan)
-            is_stale = TOTALS in parameters and self._pooled().has_run(parameters)  # the start is the result of a pooled fit
-            return {TOTALS: np.zeros_like(parameters[TOTALS])} if is_stale else {}
         if self._is_balanced and self._classes is not None:
             weights = class_weights("balanced", self._classes, parameters[_SHARES])
             self.estimator.set_params(class_weight=dict(zip(self._classes.tolist(), weights)))

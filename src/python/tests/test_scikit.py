@@ -43,9 +43,8 @@ def zeros(classes):
 
 
 @pytest.mark.parametrize("classes", [2, 4])
-@pytest.mark.parametrize("estimator", [SGDClassifier(loss="log_loss"), LogisticRegression()])
-def test_rounds_of_averaging_learn(estimator, classes):
-    trainers = [SklearnTrainer(estimator, *data(classes, seed), classes=range(classes)) for seed in (1, 2, 3)]
+def test_rounds_of_averaging_learn(classes):
+    trainers = [SklearnTrainer(SGDClassifier(loss="log_loss"), *data(classes, seed), classes=range(classes)) for seed in (1, 2, 3)]
     parameters, accuracies = zeros(classes), []
     for round in range(1, 7):
         updates = [t.train({n: a.copy() for n, a in parameters.items()}, plan(round=round, seed=round)) for t in trainers]
@@ -57,7 +56,7 @@ def test_rounds_of_averaging_learn(estimator, classes):
 
 def test_loss_is_the_softmax_loss_of_the_model_as_received():
     features, labels = data(4, 1)
-    update = SklearnTrainer(LogisticRegression(), features, labels, range(4)).train(zeros(4), plan())
+    update = SklearnTrainer(SGDClassifier(loss="log_loss"), features, labels, range(4)).train(zeros(4), plan())
     assert update.loss_sum == pytest.approx(len(labels) * np.log(4))
 
 
@@ -75,7 +74,7 @@ def test_without_the_solvers_tensors_a_party_that_lacks_a_class_descends_but_can
     sgd = SklearnTrainer(SGDClassifier(loss="log_loss"), features[some], labels[some], range(4))
     assert sgd.describe(job) == {"coef": (4, 4), "intercept": (4,)}
     assert sgd.train(zeros(4), plan()).parameters["coef"].shape == (4, 4)
-    with pytest.raises(demofl.JobRefused, match="every class"):
+    with pytest.raises(demofl.JobRefused, match="lacks the solver's tensors"):
         SklearnTrainer(LogisticRegression(), features[some], labels[some], range(4)).describe(job)
 
 
@@ -235,23 +234,12 @@ def test_parties_with_different_penalties_or_an_inexact_mean_are_refused(tmp_pat
         trainers[0].train({name: np.clip(values, -0.5, 0.5) for name, values in federate(trainers, tmp_path, 1).items()}, plan(round=2))
 
 
-def test_a_start_file_of_two_tensors_trains_with_a_warning():
-    job = demofl.Job("ada", "external", {"coef": (1, 4), "intercept": (1,)})
-    with pytest.warns(UserWarning, match="lacks the solver's tensors. It is the mean of local fits"):
-        assert SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1]).describe(job) == job.tensors
-
-
-def test_without_the_exact_mean_a_logistic_regression_averages_local_fits_and_others_are_refused(tmp_path):
+def test_without_the_exact_mean_a_convex_estimator_is_refused():
     job = demofl.Job("ada", "external", {}, averaging_keys=("fraction",))
-    trainer = SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1])
-    with pytest.warns(UserWarning, match="'fraction' rules out.*mean of local fits"):
-        trainer.describe(job)
+    with pytest.raises(demofl.JobRefused, match="'fraction' rules out.*SGDClassifier"):
+        SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1]).describe(job)
     with pytest.raises(demofl.JobRefused, match="'fraction' rules out.*SGDRegressor"):
         SklearnTrainer(Ridge(), *DIABETES).describe(job)
-
-    trainer.load_result(federate([trainer], tmp_path, rounds=1, epochs=100))
-
-    np.testing.assert_allclose(trainer.estimator.coef_, LogisticRegression().fit(*data(2, 1)).coef_, rtol=1e-5)
 
 
 def test_other_columns_are_refused_by_name():
