@@ -16,6 +16,9 @@ internal sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lan
     /// <summary>The parties in the sum, B; null if the host does not name them.</summary>
     internal IEnumerable<NodeId>? PartyIds { get; init; }
 
+    /// <summary>The names of the run's parties; null if the host knows none.</summary>
+    internal Rounds.IPartyNames? Names { get; init; }
+
     /// <summary>The driver's call that the round has asked; null in a task that makes its own questions.</summary>
     internal AskedCall? Call { get; init; }
 

@@ -57,6 +57,7 @@ internal sealed class CoordinatedRun : IDisposable
         _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
         {
             Calls = _calls,
+            NamesSample = job.Rules.Fraction < 1,
             Checks = job.Definition.CreateChecks(node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
         };
         var rules = job.Rules with
@@ -133,6 +134,9 @@ internal sealed class CoordinatedRun : IDisposable
 
     /// <summary>Requests a graceful stop, giving the open round the specified time to finish.</summary>
     public void Stop(TimeSpan patience) => _ = Loop.PostAsync(new CoordinatorInput.StopRequested(patience)).AsTask();
+
+    /// <summary>Gives the parties' names to a strategy and to the report.</summary>
+    internal void NameParties(DemoFl.Rounds.IPartyNames names) => _work.Names = names;
 
     /// <summary>Stores with each commit of a query who took part in it.</summary>
     internal void RecordParticipation(Func<IEnumerable<NodeId>, Reports.Participation> describe) => _work.ParticipationOf = describe;

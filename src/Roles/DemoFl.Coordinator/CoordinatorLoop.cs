@@ -303,12 +303,12 @@ internal sealed class CoordinatorLoop(
                 var numbered = m.Event is CoordinatorEvent.Dropped lost ? lost with { JobRound = work.JobRound } : m.Event;
                 var explained = Explained(numbered, host);
                 var recorded = _dropped.Record(explained);
-                Report(job.Description.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? explained : recorded);
+                Report(job.Description.Sites.Count > 0 && recorded is CoordinatorEvent.Dropped ? explained : recorded);
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:
                 // A refusal that ends the run is told once, as its reason.
-                foreach (var row in _dropped.Rows.Where(row => !row.IsToldBy(m)))
+                foreach (var row in _dropped.WithEarlier(durable.Folder).Where(row => !row.IsToldBy(m)))
                 {
                     Report(new CoordinatorEvent.Warning(row.ToDiagnostic()) { IsSummary = true });
                 }

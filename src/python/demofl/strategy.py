@@ -15,7 +15,7 @@ class Round:
     """A round that is about to be committed, as the federation's server sees it: never a single party's update."""
 
     number: int
-    """The round number."""
+    """1 for the first training round, as in :attr:`Plan.index` and the history. Evaluations and repeated rounds do not count."""
 
     model: str
     """The model, as the job names it."""
@@ -36,8 +36,11 @@ class Round:
     accuracy: float
 
     weights: Dict[str, float] = field(default_factory=dict)
-    """Sampling weights by node id, carried over from the last round; change them to steer the next selection. 2 makes a node twice as
-    likely; with 0 it is selected only if there are too few others."""
+    """Sampling weights by a party's name or id; change them to steer the next selection. 2 makes a party twice as likely as the default
+    of 1; with 0 it is selected only if there are too few others. A weight for an unknown party ends the run.
+
+    Those other than 1 are carried over to the next round: by name if you have used a name, and otherwise by id.
+    """
 
     memory: bytes = b""
     """The strategy's state for the next round, at most 1 GiB. The server stores it with the model."""
@@ -50,6 +53,9 @@ class Round:
 
     Each party receives those tensors as zeros, and returns its own values in them. A step's ``model`` and ``mean`` do not have them.
     """
+
+    names: List[str] = field(default_factory=list)
+    """The names of the parties in ``asked``, in that order."""
 
 
 class Strategy(Protocol):

@@ -198,6 +198,36 @@ public sealed class SimulationTests : FolderTests
         Assert.Equal(Enumerable.Range(1, count).Select(number => $"node-{number:D3}").Order(StringComparer.Ordinal), drawn);
     }
 
+    [Theory]
+    [InlineData(10, 10)]
+    [InlineData(25, 10)]
+    [InlineData(1_234, 7)]
+    [InlineData(12_345, 1_000)]
+    public void PartyList_PartsOfTheData_HaveTheNamesAndTheOrderOfARun(int count, int processes)
+    {
+        var job = JobFile.Read(path: null, [$"parties={count}", $"processes={processes}"]);
+        var identities = new LocalIdentities(job, Folder.Path);
+        var list = new PartyList(job, identities);
+        string[] names = [.. Enumerable.Range(0, processes).SelectMany(identities.NamesOf)];
+
+        var drawn = Enumerable.Range(0, count).Select(position => list.NameOf(list.AtPosition(position)));
+
+        Assert.Equal(names, list);
+        Assert.Equal(names.Order(StringComparer.Ordinal), drawn);
+    }
+
+    [Fact]
+    public void PartyList_TenMillionParties_TakeNoMemory()
+    {
+        var job = JobFile.Read(path: null, ["parties=10000000", "fraction=0.0001"]);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        var list = new PartyList(job, new LocalIdentities(job, Folder.Path));
+
+        Assert.Equal("node-010-999999", list.NameOf(list.AtPosition(9_999_999)));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+    }
+
     private static JobOptions Job(int rounds) =>
         new()
         {

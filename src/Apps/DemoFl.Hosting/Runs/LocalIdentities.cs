@@ -116,6 +116,10 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             return Parties.Skip(first).Take(count).Select(party => party.Name);
         }
 
-        return count == 1 ? [NameOf(process)] : Enumerable.Range(1, count).Select(i => $"{ProcessName(process)}-{i}");
+        return Enumerable.Range(0, count).Select(index => PartyName(process, index, count));
     }
+
+    /// <summary>The name of one of the parties of a process that has <paramref name="count"/> parts of the job's data.</summary>
+    public static string PartyName(int process, int index, int count) =>
+        count == 1 ? ProcessName(process) : $"{ProcessName(process)}-{index + 1}";
 }

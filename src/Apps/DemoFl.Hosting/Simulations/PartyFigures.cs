@@ -1,4 +1,5 @@
 using System.Text.Json;
+using DemoFl.Coordinator.Rounds;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
@@ -35,12 +36,25 @@ internal sealed record PartyFigures(string Party, int Step, string Prefix, Train
         return new PartyFigures(party, isValidation || result.IsAsReceived ? index - 1 : index, isValidation ? "val_" : "train_", result);
     }
 
-    /// <summary>Adds a committed round's figures to the folder's file.</summary>
-    public static void Append(string folder, IReadOnlyCollection<PartyFigures> round)
+    /// <summary>Removes the figures of a round that a crash has kept from being committed.</summary>
+    /// <param name="commit">The run's last commit, or null.</param>
+    /// <param name="folder">The run's folder.</param>
+    public static void ForgetAfter(V1.RoundCommittedRecord? commit, string folder)
+    {
+        long? committed = commit is null ? 0 : RoundFacts.In(commit)?.FiguresBytes;
+        if (committed is { } length && LengthIn(folder) > length)
+        {
+            using var file = File.OpenWrite(Path.Combine(folder, FileName));
+            file.SetLength(length);
+        }
+    }
+
+    /// <summary>Adds a round's figures to the folder's file ahead of its commit, and returns the file's length.</summary>
+    public static long Append(string folder, IReadOnlyCollection<PartyFigures> round)
     {
         if (round.Count == 0)
         {
-            return;
+            return LengthIn(folder);
         }
 
         var lines = new System.Buffers.ArrayBufferWriter<byte>();
@@ -54,7 +68,10 @@ internal sealed record PartyFigures(string Party, int Step, string Prefix, Train
         }
 
         File.AppendAllBytes(Path.Combine(folder, FileName), lines.WrittenSpan);
+        return LengthIn(folder);
     }
+
+    private static long LengthIn(string folder) => new FileInfo(Path.Combine(folder, FileName)) is { Exists: true } file ? file.Length : 0;
 
     private void Write(Utf8JsonWriter json)
     {

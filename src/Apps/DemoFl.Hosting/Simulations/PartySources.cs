@@ -27,7 +27,7 @@ internal sealed class PartySources(JobValues job, PartyList list, LocalIdentitie
         if (list.SourceOf(party) is not { } source)
         {
             var partition = new DataPartition(job.Partition, job.Parties, Index: 0, job.Seed);
-            _split ??= Open(job.Data, partition, [.. Enumerable.Range(0, list.Count).Select(list.NameOf)]);
+            _split ??= Open(job.Data, partition, list);
             return _split.TrainerFor(party, run, _node.MinRows, log: null);
         }
 
@@ -75,7 +75,7 @@ internal sealed class PartySources(JobValues job, PartyList list, LocalIdentitie
     private static ExternalTrainer Connect(string name, string address) =>
         new(name, DatasetCatalog.AddressOf(address), NullLogger<ExternalTrainer>.Instance);
 
-    private LocalDataset Open(string data, DataPartition partition, string[] names)
+    private LocalDataset Open(string data, DataPartition partition, IReadOnlyList<string> names)
     {
         var source = new DataSource(data, partition, DatasetLimits.None, identities.KeyFolder) { IsAudited = identities.IsAudited };
         return new LocalDataset(source, names, _cores, isForOneJob: true);

@@ -10,7 +10,9 @@ using DemoFl.Sharing;
 namespace DemoFl.Hosting.Simulations;
 
 /// <summary>The parties of a simulation. Each is set up when a round first draws it.</summary>
-internal sealed class SimulatedParties(PartyList list, PartySources sources, SimulationTerms terms, SpareVectors spares) : DirectParties
+internal sealed class SimulatedParties(PartyList list, PartySources sources, SimulationTerms terms, SpareVectors spares)
+    : DirectParties,
+        IPartyNames
 {
     /// <summary>The most that the models of the trainers' simultaneous calls take together.</summary>
     private const long WaveBytes = 1L << 30;
@@ -32,6 +34,14 @@ internal sealed class SimulatedParties(PartyList list, PartySources sources, Sim
     }
 
     public override string NameOf(int party) => list.NameOf(party);
+
+    string? IPartyNames.NameOf(NodeId party)
+    {
+        int index = IndexOf(party);
+        return index >= 0 && index < Count && IdOf(index) == party ? NameOf(index) : null;
+    }
+
+    NodeId? IPartyNames.IdOf(string name) => list.IndexOf(name) is { } party ? IdOf(party) : null;
 
     public override int InDrawOrder(int position) => list.AtPosition(position);
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Rounds;
@@ -17,29 +16,30 @@ internal sealed class SimulatedRun : IDirectRun, IAsyncDisposable
 {
     private readonly RunFolder _folder;
     private readonly SimulatedParties _parties;
-    private readonly SampleNames _observer;
+    private readonly OneAtATime _observer;
     private readonly EstimatedTraffic _traffic;
     private readonly VectorIntake _noUploads;
     private readonly RoundWork _work;
     private readonly DroppedParties _dropped = new();
 
-    public SimulatedRun(Job job, RunFolder folder, RunProgress progress, SimulatedParties parties, IRunObserver observer)
+    public SimulatedRun(Job job, RunFolder folder, RunProgress progress, SimulatedParties parties, IRunObserver observer, bool namesParties)
     {
         _folder = folder;
         _parties = parties;
-        _observer = new SampleNames(new OneAtATime(observer));
+        _observer = new OneAtATime(observer);
         _traffic = new EstimatedTraffic(job.Rules.EffectiveLeaders, parties.Count);
         _noUploads = new VectorIntake(memoryBudgetBytes: 0, folder.Folder);
         var durable = new JournaledRun(folder, job);
         _work = new RoundWork(job, durable, _noUploads, _traffic.Meter, progress, _observer, NullLogger<RoundWork>.Instance)
         {
             Checks = job.Definition.CreateChecks(id => parties.NameOf(DirectParties.IndexOf(id))),
+            Names = parties,
+            NamesSample = namesParties,
+            StoreFigures = StoreFigures,
         };
+        PartyFigures.ForgetAfter(progress.LastCommit, folder.Folder);
         _work.Begin();
     }
-
-    /// <summary>Whether the report lists each round's parties.</summary>
-    public bool NamesParties { get; init; }
 
     public Blob Content => _work.Model.Blob;
 
@@ -57,17 +57,7 @@ internal sealed class SimulatedRun : IDirectRun, IAsyncDisposable
         _work.Commit(order, summed, round.Sum, Post);
         await Task.WhenAny(answer.Task, _work.Fatal);
         await RequireIntactAsync();
-        var outcome = await answer.Task;
-        if (outcome is CoordinatorInput.CommitDone)
-        {
-            PartyFigures.Append(_folder.Folder, _parties.TakeFigures(round.Answered));
-            if (NamesParties && !order.EvaluatesModel)
-            {
-                _observer.Names[order.Round] = [.. round.Answered.Select(_parties.NameOf).Order(StringComparer.Ordinal)];
-            }
-        }
-
-        return outcome;
+        return await answer.Task;
 
         ValueTask Post(CoordinatorInput input)
         {
@@ -87,7 +77,7 @@ internal sealed class SimulatedRun : IDirectRun, IAsyncDisposable
     /// <exception cref="IOException">The run's files could not be written.</exception>
     public async Task FinishAsync(NextStep.End end)
     {
-        foreach (var row in _dropped.Rows)
+        foreach (var row in _dropped.WithEarlier(_folder.Folder))
         {
             _observer.On(new CoordinatorEvent.Warning(row.ToDiagnostic()) { IsSummary = true });
         }
@@ -116,14 +106,9 @@ internal sealed class SimulatedRun : IDirectRun, IAsyncDisposable
         }
     }
 
-    /// <summary>Adds the names of a round's parties to its report, which follows its evaluation.</summary>
-    private sealed class SampleNames(IRunObserver next) : IRunObserver
+    private long StoreFigures(PartySet summed)
     {
-        public ConcurrentDictionary<Round, string[]> Names { get; } = new();
-
-        public void On(CoordinatorEvent happened) => next.On(happened);
-
-        public void On(RoundReport report) =>
-            next.On(report with { Sampled = Names.TryRemove(report.Round, out var names) ? names : null });
+        int[] parties = [.. summed.Contributions.Select(contribution => DirectParties.IndexOf(contribution.Party))];
+        return PartyFigures.Append(_folder.Folder, _parties.TakeFigures(parties));
     }
 }

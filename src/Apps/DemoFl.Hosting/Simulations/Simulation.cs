@@ -46,10 +46,8 @@ internal sealed class Simulation(JobValues values, RunOptions options, EventLine
         NextStep.End end;
         try
         {
-            await using var run = new SimulatedRun(job, folder, progress, parties, report.And(events, job))
-            {
-                NamesParties = job.Rules.Fraction < 1 || _own.Dropout > 0,
-            };
+            bool namesParties = job.Rules.Fraction < 1 || _own.Dropout > 0;
+            await using var run = new SimulatedRun(job, folder, progress, parties, report.And(events, job), namesParties);
             parties.OnSeenRows = () => WarnOfSeenRows(job, run);
             end = await PlayAsync(
                 job,

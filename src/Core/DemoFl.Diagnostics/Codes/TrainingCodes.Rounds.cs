@@ -75,7 +75,7 @@ internal static partial class TrainingCodes
     public static readonly DiagnosticCode ReportIncomplete = new(
         "report-incomplete",
         Analyst,
-        "The report lacks committed rounds, because a server was killed, lost the file, or missed them in a cluster.",
+        "The report lacks committed rounds, because a server lost power or the file, or missed them in a cluster.",
         "The last model is not affected. A cluster may have missed the best one, so compare the two on your own data."
     );
 

@@ -46,6 +46,13 @@ internal static partial class TrainingCodes
         "Give all trainers validation data, or none."
     );
 
+    public static readonly DiagnosticCode ValidationDataMissing = new(
+        "validation-data-missing",
+        Analyst,
+        "An evaluation round has asked parties that have no validation data. Its figures are those of the others, if there are `k-min`.",
+        "Give every party validation data, or leave `evaluate-every` out."
+    );
+
     public static readonly DiagnosticCode RankedBySample = new(
         "ranked-by-sample",
         Analyst,

@@ -18,7 +18,13 @@ internal sealed record Decline(DeclineCause Cause, string Reason)
         };
 
     /// <summary>Whether no retry changes it, because it is neither a fault nor a missed deadline.</summary>
-    public bool IsFinal => Cause is DeclineCause.Refused or DeclineCause.ChangedSites or DeclineCause.CallFailed or DeclineCause.TooSmall;
+    public bool IsFinal =>
+        Cause
+            is DeclineCause.Refused
+                or DeclineCause.ChangedSites
+                or DeclineCause.CallFailed
+                or DeclineCause.TooSmall
+                or DeclineCause.NoValidationData;
 
     /// <summary>The input for the node's state machine.</summary>
     public NodeInput.UpdateFailed ToInput(Round round) => new(round, Reason) { Cause = Cause };
@@ -58,6 +64,9 @@ internal enum DeclineCause
 
     /// <summary>It cannot write its logs or its count of rounds.</summary>
     Unrecorded = 9,
+
+    /// <summary>It has no data for an evaluation round, and trains as before.</summary>
+    NoValidationData = 10,
 
     /// <summary>Its owner has not approved the job's changed set of sites. Going on without it would only make another such set.</summary>
     ChangedSites = 20,

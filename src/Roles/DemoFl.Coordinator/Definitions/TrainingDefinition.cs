@@ -39,7 +39,7 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             ? StrategyMemory.MaxStoredBytes
             : MaxStateBytes * Moments.PerParameter(Rules.Training.Server.Method);
 
-    /// <remarks>A run that is resumed without its strategy still has that strategy's memory.</remarks>
+    /// <remarks>A run that is resumed without its strategy reads that strategy's memory before it is refused.</remarks>
     public override ParameterLayout MomentsLayout(int length) =>
         Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters) ?? StrategyMemory.LayoutOf(length);
 

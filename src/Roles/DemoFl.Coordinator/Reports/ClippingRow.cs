@@ -19,6 +19,9 @@ internal sealed record ClippingRow(
     internal static ClippingRow Of(Clipping clipping) =>
         new(clipping.Values, clipping.Clip, clipping.Tensors.Take(MaxTensors).ToDictionary(), clipping.MaxSamples, clipping.ExcessExamples);
 
+    internal Clipping ToClipping() =>
+        new(Values, Clip, new(Tensors.Select(tensor => (tensor.Key, tensor.Value))), MaxSamples, ExcessExamples);
+
     internal string Describe()
     {
         var named = Tensors.Take(TensorsShown).ToArray();

@@ -7,17 +7,36 @@ internal sealed class DroppedParties
     private const int ReasonsPerParty = 8;
     private const string OtherReasons = "it gave further reasons";
 
+    private static readonly Diagnostic WithoutValidationData = TrainingCodes.ValidationDataMissing.Of(
+        "parties without validation data have no part in the evaluations, and with fewer than k-min others there are none. Give every "
+            + "party validation data, or leave evaluate-every out"
+    );
+
     private readonly SortedDictionary<string, List<Entry>> _parties = new(StringComparer.Ordinal);
     private readonly Dictionary<NodeId, string> _names = [];
 
     /// <summary>By name, then in the order of first occurrence.</summary>
     public DroppedRow[] Rows => [.. _parties.SelectMany(party => party.Value.Select(entry => entry.RowOf(party.Key)))];
 
+    /// <summary>The rows of the whole run, with those that earlier processes have left in the folder's report.</summary>
+    public DroppedRow[] WithEarlier(string folder)
+    {
+        var all = new DroppedParties();
+        all.Add(RunReport.InFolder(folder)?.Dropped ?? []);
+        all.Add(Rows);
+        return all.Rows;
+    }
+
     /// <summary>Counts a dropped party. Returns the event, marked as a repeat if the party has been dropped for its reason before.</summary>
     public CoordinatorEvent Record(CoordinatorEvent happened)
     {
         switch (happened)
         {
+            case CoordinatorEvent.Refused { Cause: DeclineCause.NoValidationData } refused:
+                return refused with { IsRepeat = true };
+            case CoordinatorEvent.Dropped { DeclineCause: DeclineCause.NoValidationData }:
+                // The party still trains, so the cause is in the job, and is told once for all of them.
+                return new CoordinatorEvent.Warning(WithoutValidationData);
             case CoordinatorEvent.Refused refused when _names.TryGetValue(refused.Node, out string? name):
                 return refused with { IsRepeat = Find(name, refused.Reason) is not null };
             case CoordinatorEvent.Dropped dropped:

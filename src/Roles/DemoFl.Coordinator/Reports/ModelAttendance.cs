@@ -9,24 +9,11 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
     /// <summary>Null until this process has committed a round.</summary>
     public ModelSites? Sites { get; private set; }
 
-    /// <summary>The names of the last committed round's parties; null if a restart has lost one of them.</summary>
-    public string[]? LastParties { get; private set; }
-
     /// <summary>The journal's record when this process took over, or null.</summary>
     public PartyRecord? Recorded { get; init; }
 
     /// <summary>The report of a resumed run; null if the sites of its earlier rounds are unknown.</summary>
-    public static RunReport? ReportIn(string folder)
-    {
-        try
-        {
-            return RunReport.Read(Path.Combine(folder, RunReport.FileName)) is { Sites: not null } report ? report : null;
-        }
-        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static RunReport? ReportIn(string folder) => RunReport.InFolder(folder) is { Sites: not null } report ? report : null;
 
     /// <summary>The same, completed from the journal: a crash can lose the report, or its last rounds.</summary>
     public static RunReport? ReportIn(string folder, Storage.RunProgress? progress)
@@ -47,7 +34,6 @@ internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId
     {
         var round = describe(parties);
         round = round with { Asked = [.. round.Asked.Union(SummedSites.NamesOf(parties, Recorded))] };
-        LastParties = round.Asked.Length == parties.Count() ? round.Asked : null;
         Sites = (Sites ?? earlier.Sites ?? new ModelSites([], [])).With(round);
     }
 

@@ -40,6 +40,18 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         }
     }
 
+    /// <summary>Appends an addition to the <see cref="ReportLog"/>, where it outlives a crash of this process.</summary>
+    public void Append(RunReport addition) => Try(() => ReportLog.Append(path, addition));
+
+    /// <summary>Writes the report of a run that has ended, which then needs no log.</summary>
+    public void WriteLast(Func<RunReport> report)
+    {
+        if (Write(report))
+        {
+            Try(() => File.Delete(ReportLog.PathOf(path)));
+        }
+    }
+
     /// <summary>Writes on the thread pool, so that the run does not wait.</summary>
     public void WriteSoon(Func<RunReport> report)
     {
@@ -57,8 +69,8 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
     /// <summary>Completes a pending write, and otherwise does nothing: once the run ends, this process no longer owns the folder.</summary>
     public void Flush() => Write(report: null);
 
-    /// <summary>Writes now; for null, only if a write is pending.</summary>
-    public void Write(Func<RunReport>? report)
+    /// <summary>Writes now; for null, only if a write is pending. Returns whether it has written.</summary>
+    public bool Write(Func<RunReport>? report)
     {
         lock (_writing)
         {
@@ -67,7 +79,7 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
                 report ??= _due;
                 if (report is null)
                 {
-                    return;
+                    return false;
                 }
 
                 _due = null;
@@ -75,7 +87,7 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
             }
 
             var latest = report();
-            Try(() => latest.Write(path));
+            return Try(() => latest.Write(path));
         }
     }
 
@@ -85,15 +97,17 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         Flush();
     }
 
-    private static void Try(Action write)
+    private static bool Try(Action write)
     {
         try
         {
             write();
+            return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The journal is on the same disk and reports failures that affect the run.
+            return false;
         }
     }
 }

@@ -5,8 +5,8 @@ using DemoFl.Relay;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>
-/// Maintains the report in a run folder, extending any existing one. Writes shortly after every round and at the end. A failed write may
-/// lose report rows but never fails the run. Thread-safe.
+/// Maintains the report in a run folder, extending any existing one. Logs each addition at once, and writes the whole shortly after
+/// every round and at the end. A failed write may lose report rows but never fails the run. Thread-safe.
 /// </summary>
 /// <param name="folder">The run folder.</param>
 /// <param name="job">The job's settings by key.</param>
@@ -29,6 +29,7 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
     private readonly List<DroppedRow> _untold = [];
     private RunReport? _report;
     private int _told;
+    private bool _hasBegunLog;
 
     /// <summary>Receives each round's additions, for replication to the run's other servers.</summary>
     public Action<RunReport>? Tell { get; set; }
@@ -111,6 +112,8 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             };
             if (happened is CoordinatorEvent.RoundStarted { Spec.Round.Value: var round })
             {
+                BeginLog();
+
                 // Drop rows from this round on: the run may have been restored to an earlier state.
                 _rounds.RemoveAll(r => r.Round >= round);
                 _dropped.ForgetFrom(round);
@@ -142,6 +145,7 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             _report = known with { Guarantee = report.Guarantee ?? known.Guarantee };
             hasNewSites = report.Sites is not null && report.Sites != known.Sites;
             _told += news.Reorganisations.Count;
+            _disk.Append(news);
             Add(row);
         }
 
@@ -187,6 +191,7 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             }
 
             _dropped.Add(news.Dropped);
+            _disk.Append(news);
             _disk.WriteSoon(Snapshot);
         }
     }
@@ -238,7 +243,7 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             }
         }
 
-        _disk.Write(Snapshot);
+        _disk.WriteLast(Snapshot);
     }
 
     /// <summary>Completes a pending write now.</summary>
@@ -263,6 +268,16 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             : LackOf(missing, all);
     }
 
+    /// <summary>The log must exist before the first commit, because it tells a resumed run of a crash.</summary>
+    private void BeginLog()
+    {
+        if (!_hasBegunLog)
+        {
+            _hasBegunLog = true;
+            _disk.Append(new RunReport());
+        }
+    }
+
     private RunReport Known()
     {
         if (_report is null)
@@ -282,6 +297,7 @@ internal sealed class ReportFile(string folder, IReadOnlyDictionary<string, stri
             Known();
             _dropped.Add([row]);
             _untold.Add(row);
+            _disk.Append(new RunReport { Dropped = [row] });
             _disk.WriteSoon(Snapshot);
         }
     }

@@ -118,9 +118,24 @@ internal sealed record RunReport
     /// <summary>The report without the diagnostics of a code that no longer holds.</summary>
     internal RunReport Without(DiagnosticCode code) => this with { Findings = [.. Findings.Where(diagnostic => !diagnostic.Is(code))] };
 
-    /// <summary>Reads a report; null where there is no such file.</summary>
+    /// <summary>Reads a report with its <see cref="ReportLog"/>; null where there is none.</summary>
     /// <exception cref="InvalidDataException">The file is not a run report.</exception>
-    public static RunReport? Read(string path)
+    public static RunReport? Read(string path) => ReportLog.Complete(ReadFile(path), path);
+
+    /// <summary>The report of a run folder; null if it has none that can be read.</summary>
+    public static RunReport? InFolder(string folder)
+    {
+        try
+        {
+            return Read(Path.Combine(folder, FileName));
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static RunReport? ReadFile(string path)
     {
         if (!File.Exists(path))
         {

@@ -5,6 +5,8 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
 using DemoFl.Relay;
+using DemoFl.Rounds;
+using DemoFl.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Coordinator.Rounds;
@@ -22,7 +24,7 @@ internal sealed class RoundWork(
     private Task _evaluation = Task.CompletedTask;
     private readonly IRoundSubject _subject = job.Definition.CreateRounds();
     private SubjectState _state = job.Definition.Restore(progress);
-    private RoundOrder? _committed;
+    private RoundFacts? _committed;
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
@@ -72,6 +74,15 @@ internal sealed class RoundWork(
     /// <summary>Follows the sites of a model; null for other jobs.</summary>
     internal ModelAttendance? Attendance { get; set; }
 
+    /// <summary>The names of the run's parties; null if the host knows none.</summary>
+    internal IPartyNames? Names { get; set; }
+
+    /// <summary>Whether the report lists the parties of each training round.</summary>
+    internal bool NamesSample { get; init; }
+
+    /// <summary>Stores the parties' own figures ahead of a commit, and gives <see cref="RoundFacts.FiguresBytes"/>; or null.</summary>
+    internal Func<PartySet, long>? StoreFigures { get; init; }
+
     /// <summary>Takes a round that has opened.</summary>
     internal void Opened(RoundOrder order, LeaderSet? leaders) => Warn(Disk?.Check(order, leaders));
 
@@ -92,6 +103,10 @@ internal sealed class RoundWork(
         {
             var (round, state, model) = (new Round(commit.Round), _state, Model);
             EvaluateNext(() => Consider(round, model, _subject.Show(state)));
+            if (RoundFacts.In(commit) is { } facts && ReportLog.HasLost(durable.Folder, commit))
+            {
+                ReportAgain(commit, facts);
+            }
         }
     }
 
@@ -106,16 +121,12 @@ internal sealed class RoundWork(
 
         if (happened is CoordinatorEvent.Committed committed)
         {
-            var (order, state, model, clipping) = (_committed!, _state, Model, _clipping);
+            var (state, model, clipping) = (_state, Model, _clipping);
             var (count, calibration, repeats) = _costs.Reading;
-            var whole = committed with { Took = committed.Took + calibration };
+            var facts = _committed! with { Seconds = (committed.Took + calibration).TotalSeconds, Traffic = count, Repeats = repeats };
             var (guarantee, sites) = (Guarantee, Attendance?.Sites);
-            string[]? sampled = job.Rules.Fraction < 1 ? Attendance?.LastParties : null;
             EvaluateNext(() =>
-                Publish(Report(whole, order, state, model, count) with
-                {
-                    Clipping = clipping, Repeats = repeats, Guarantee = guarantee, Sites = sites, Sampled = sampled,
-                }));
+                Publish(Report(committed, facts, state, model) with { Clipping = clipping, Guarantee = guarantee, Sites = sites }));
         }
     }
 
@@ -198,11 +209,17 @@ internal sealed class RoundWork(
         var before = _state;
         int parties = intersection.Count;
         Checks?.OnSum(order, sum with { Answers = [.. sum.Answers.Where(answer => answer is not CorruptAnswer)] });
-        sum = sum with { PartyIds = intersection.Contributions.Select(c => c.Party) };
+        sum = sum with { PartyIds = intersection.Contributions.Select(c => c.Party), Names = Names };
         var step = _subject.Take(before, order, sum with { Call = Calls?.Asked });
         var next = _subject.Next(step.State);
         var findings = Checks?.BeforeCommit(order, intersection, before, step, next) ?? [];
         var commit = job.Definition.CommitOf(order.Round, parties, step);
+        var facts = FactsOf(order, intersection, step, findings);
+        if (durable.KeepsFacts)
+        {
+            commit.Record.Facts = facts.ToBytes();
+        }
+
         if (ParticipationOf is { } describe)
         {
             // A query keeps its parties, or loses some. The reasons are those at the time at which a member was left out.
@@ -229,7 +246,7 @@ internal sealed class RoundWork(
             await best.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
+        (Model, _state, _committed, _clipping) = (model, step.State, facts, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
         Attendance?.Add(intersection.Contributions.Select(c => c.Party));
         Warn(step.Diagnostics);
@@ -306,21 +323,68 @@ internal sealed class RoundWork(
 
     private void EvaluateNext(Action work) => _evaluation = RunAfterAsync(_evaluation, async () => await HeavyWork.OnThreadOfItsOwn(work));
 
-    private RoundReport Report(
-        CoordinatorEvent.Committed committed, RoundOrder order, SubjectState state, ModelSnapshot model, TrafficCount count)
+    private RoundFacts FactsOf(RoundOrder order, PartySet intersection, SubjectStep step, Diagnostic[] findings)
+    {
+        var (count, _, repeats) = _costs.Reading;
+        var ending = step.Notice ?? RoundEvents.OfCommit(order, intersection.Count, step.Totals, _costs.Elapsed);
+        return RoundFacts.Of(order) with
+        {
+            Seconds = _costs.Elapsed.TotalSeconds,
+            Traffic = count,
+            Repeats = repeats,
+            Sampled = NamesSample && !order.EvaluatesModel ? NamesOf(intersection) : null,
+            Clipping = step.Clipping is { } clipping ? ClippingRow.Of(clipping) : null,
+            EvaluatedIndex = (ending as CoordinatorEvent.Evaluated)?.Index,
+            Diagnostics = [.. step.Diagnostics, .. findings],
+            FiguresBytes = StoreFigures?.Invoke(intersection),
+        };
+    }
+
+    /// <summary>Null if a restart has lost one of the names.</summary>
+    private string[]? NamesOf(PartySet parties)
+    {
+        var known = parties.Contributions.Select(c => Names?.NameOf(c.Party)).OfType<string>();
+        string[] names = [.. known.Order(StringComparer.Ordinal)];
+        return names.Length == parties.Count ? names : null;
+    }
+
+    /// <summary>Reports the last commit of a process that died before it could. No earlier one is lost, because a commit waits.</summary>
+    private void ReportAgain(V1.RoundCommittedRecord commit, RoundFacts facts)
+    {
+        var round = new Round(commit.Round);
+        int parties = (int)commit.Parties;
+        var totals = Records.FromWire(commit.Totals);
+        bool isEvaluation = commit.History is { Evaluation: true };
+        Warn(facts.Diagnostics);
+        if (facts.EvaluatedIndex is { } index)
+        {
+            observer.On(new CoordinatorEvent.Evaluated(round, index, parties, totals) { IsInTraining = !isEvaluation });
+        }
+
+        if (!isEvaluation)
+        {
+            var committed = new CoordinatorEvent.Committed(round, facts.Selected, parties, totals, TimeSpan.FromSeconds(facts.Seconds));
+            var (state, model) = (_state, Model);
+            EvaluateNext(() => Publish(Report(committed, facts, state, model) with { Clipping = facts.Clipping?.ToClipping() }));
+        }
+    }
+
+    private RoundReport Report(CoordinatorEvent.Committed committed, RoundFacts facts, SubjectState state, ModelSnapshot model)
     {
         var report = _subject.Show(state);
         Consider(committed.Round, model, report);
         var (totals, training) = (committed.Totals, Judgement.OfParties(committed.Totals));
+        double clippedShare = (double)totals.Clipped / ((double)committed.Intersection * facts.Length);
         return new RoundReport(
-            committed.Round, committed.Selected, committed.Intersection, job.Rules.EffectiveLeaders, committed.Took.TotalSeconds, report.HeldOut.Loss,
-            report.HeldOut.Accuracy, training.Loss, training.Accuracy, (double)totals.Clipped / ((double)committed.Intersection * order.Length), count,
-            order.LocalTraining()?.Stage ?? default)
+            committed.Round, committed.Selected, committed.Intersection, job.Rules.EffectiveLeaders, facts.Seconds, report.HeldOut.Loss,
+            report.HeldOut.Accuracy, training.Loss, training.Accuracy, clippedShare, facts.Traffic, facts.Stage)
         {
-            Subject = order.Handler(), Plot = report.Plot, Drawing = report.Drawing,
+            Subject = facts.Subject, Plot = report.Plot, Drawing = report.Drawing,
             IsValidation = totals.Source == MetricSource.Validation, Metrics = totals.Metrics, Progress = _subject.ProgressOf(state),
             IsAsReceived = totals.IsAsReceived,
-            IsExact = order.AveragesExactly(),
+            IsExact = facts.IsExact,
+            Repeats = facts.Repeats,
+            Sampled = facts.Sampled,
         };
     }
 

@@ -19,6 +19,9 @@ internal interface IDurableRun
     /// <summary>Whether a failed query needs a <see cref="Rewind"/>. A single server and a job queue delete its sums themselves.</summary>
     internal bool RewindsFailedQuery => false;
 
+    /// <summary>Whether a commit has room for its <see cref="RoundFacts"/>. A replicated one has not.</summary>
+    internal bool KeepsFacts => false;
+
     /// <summary>Keeps what the machine journals.</summary>
     ValueTask KeepAsync(JournalEntry entry);
 

@@ -12,6 +12,8 @@ internal sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
 
     public string Folder => folder.Folder;
 
+    bool IDurableRun.KeepsFacts => true;
+
     public ValueTask KeepAsync(JournalEntry entry)
     {
         folder.Append(RecordOf(entry));

@@ -89,6 +89,7 @@ internal sealed class LiveRun : IDisposable
             listener.Loggers,
             clock
         );
+        _run.NameParties(Names);
         Obstacles = new SiteObstacles(Job, listener.Current, Sessions);
         var deliveryLogger = listener.Loggers.CreateLogger<FinalModelDelivery>();
         var finalModel = new FinalModelDelivery(job, durable.Folder, _run.Traffic, clock, deliveryLogger);

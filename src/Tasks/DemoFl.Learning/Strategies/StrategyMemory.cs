@@ -15,8 +15,14 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
 {
     private const int EntryLength = Hash256.Size + sizeof(double);
 
+    /// <summary>The bit of the entry count that holds <see cref="IsByName"/>.</summary>
+    private const int ByNameBit = 1 << 30;
+
     /// <summary>The size of the largest <see cref="ToMoments"/>.</summary>
     public const long MaxStoredBytes = sizeof(int) + StrategyRound.MaxMemory;
+
+    /// <inheritdoc cref="StrategyRound.WeighsByName"/>
+    public bool IsByName { get; init; }
 
     /// <summary>The layout of the stored bytes, as that many float32 words.</summary>
     public static ParameterLayout LayoutOf(int words) => new([new TensorShape("strategy.memory", [words])]);
@@ -24,15 +30,16 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
     public static StrategyMemory Read(TrainingState state)
     {
         var weights = WeightsIn(state.Beside);
+        bool isByName = !state.Beside.IsEmpty && (BinaryPrimitives.ReadInt32LittleEndian(state.Beside.Span) & ByNameBit) != 0;
         if (state.Moments is not { } moments)
         {
-            return new StrategyMemory(weights, StoredStrategy.MemoryIn(state.Beside, weights.Count));
+            return new StrategyMemory(weights, StoredStrategy.MemoryIn(state.Beside, weights.Count)) { IsByName = isByName };
         }
 
         var stored = MemoryMarshal.AsBytes(moments.Values);
         byte[] own = stored.Slice(sizeof(int), BinaryPrimitives.ReadInt32LittleEndian(stored)).ToArray();
         GC.KeepAlive(moments);
-        return new StrategyMemory(weights, own);
+        return new StrategyMemory(weights, own) { IsByName = isByName };
     }
 
     /// <summary>The length of a commit record with this many weights.</summary>
@@ -45,7 +52,7 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             return ImmutableDictionary<NodeId, double>.Empty;
         }
 
-        int count = BinaryPrimitives.ReadInt32LittleEndian(bytes.Span);
+        int count = BinaryPrimitives.ReadInt32LittleEndian(bytes.Span) & ~ByNameBit;
         var entries = bytes.Slice(sizeof(int), checked(count * EntryLength));
         var weights = ImmutableDictionary.CreateBuilder<NodeId, double>();
         for (int i = 0; i < count; i++)
@@ -58,8 +65,16 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
         return weights.ToImmutable();
     }
 
-    /// <exception cref="UnusableSumException">The state is too large, or a weight is negative or not finite.</exception>
-    public static StrategyMemory Of(StrategyRound round)
+    /// <summary>The refusal of a weight that would have no effect.</summary>
+    public static UnusableSumException UnknownParty(string party) =>
+        UnusableSumException.Refusal(
+            $"the strategy gives a weight to '{party}', which is no party of this run. Use the parties' names or ids, which are "
+                + "round.names and round.asked in Python"
+        );
+
+    /// <summary>The memory that a step has left, after this one.</summary>
+    /// <exception cref="UnusableSumException">The state is too large, or a weight is negative, not finite or of nobody.</exception>
+    public StrategyMemory After(StrategyRound round)
     {
         if (round.Memory.Length > StrategyRound.MaxMemory)
         {
@@ -74,16 +89,23 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
             {
                 throw new UnusableSumException($"the strategy gives {node} the weight {weight}; it must be 0 or more");
             }
+
+            // A party with an earlier weight may be away since the server has restarted.
+            if (!Weights.ContainsKey(node) && round.Names is { } names && names.NameOf(node) is null)
+            {
+                throw UnknownParty($"{node}");
+            }
         }
 
-        return new StrategyMemory(round.Weights.Where(w => w.Value != 1).ToImmutableDictionary(), round.Memory);
+        var weights = round.Weights.Where(w => w.Value != 1).ToImmutableDictionary();
+        return new StrategyMemory(weights, round.Memory) { IsByName = round.WeighsByName };
     }
 
     /// <summary>The weights, for the commit record.</summary>
     public byte[] ToBytes()
     {
         byte[] bytes = new byte[LengthOf(Weights.Count)];
-        BinaryPrimitives.WriteInt32LittleEndian(bytes, Weights.Count);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes, IsByName ? Weights.Count | ByNameBit : Weights.Count);
         var rest = bytes.AsSpan(sizeof(int));
         foreach (var (node, weight) in Weights.OrderBy(w => w.Key.Value))
         {

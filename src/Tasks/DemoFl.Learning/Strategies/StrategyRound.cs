@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Rounds;
 
 namespace DemoFl.Learning;
 
@@ -11,8 +12,11 @@ internal sealed class StrategyRound
     /// <summary>The reason that nodes get for a strategy's error, whose own text may contain data.</summary>
     internal const string Failed = "the strategy failed; the run's warnings have its error";
 
-    /// <summary>The round number.</summary>
-    public required Round Round { get; init; }
+    /// <summary>1 for the first training round, as a trainer counts. Evaluations and repeated rounds do not count.</summary>
+    public required int Number { get; init; }
+
+    /// <summary>The names of the run's parties; null if the host knows none.</summary>
+    public IPartyNames? Names { get; init; }
 
     /// <summary>The selected parties. The strategy does not learn which of them contributed to the mean.</summary>
     public required IReadOnlyList<NodeId> Asked { get; init; }
@@ -31,6 +35,9 @@ internal sealed class StrategyRound
     /// one with 0 is selected only if there are too few others. Unlisted nodes have weight 1.
     /// </summary>
     public required IDictionary<NodeId, double> Weights { get; init; }
+
+    /// <summary>Whether the strategy gives its <see cref="Weights"/> by name, and so expects them by name in the next round.</summary>
+    public bool WeighsByName { get; set; }
 
     /// <summary>
     /// State for the next round. It is stored with the model and survives restarts. At most <see cref="MaxMemory"/> bytes.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import logging
+import re
 import threading
 from typing import Any, Iterator
 
@@ -67,9 +68,18 @@ def _round_of(header: Any) -> Round:
     return Round(
         number=header.round, model=header.model, asked=[node.hex() for node in header.asked], parties=header.parties,
         examples=header.examples, evaluated=header.evaluated, loss=header.loss, accuracy=header.accuracy,
-        weights={entry.node.hex(): entry.weight for entry in header.memory.weights}, memory=header.memory.own, buffers=list(header.buffers))
+        weights={entry.name or entry.node.hex(): entry.weight for entry in header.memory.weights}, memory=header.memory.own,
+        buffers=list(header.buffers), names=list(header.names))
 
 
 def _memory_of(round_: Round) -> Any:
-    weights = [wire.NodeWeight(node=bytes.fromhex(node), weight=float(weight)) for node, weight in round_.weights.items()]
+    weights = [_weight_of(party, float(weight)) for party, weight in round_.weights.items()]
     return wire.StrategyMemory(weights=weights, own=round_.memory)
+
+
+def _weight_of(party: Any, weight: float) -> Any:
+    if not isinstance(party, str) or not party:
+        raise TypeError(f"round.weights has the key {party!r}; use the parties' names, as in round.names")
+    if re.fullmatch("[0-9a-fA-F]{64}", party):
+        return wire.NodeWeight(node=bytes.fromhex(party), weight=weight)
+    return wire.NodeWeight(name=party, weight=weight)

@@ -154,6 +154,24 @@ public sealed class ReportFileTests : FolderTests
         Assert.Equal((RunReport.UnderWay, 1), (Read().Reason, Read().Rounds.Count));
     }
 
+    /// <summary>The clock is frozen, so the later rows are only in the log.</summary>
+    [Fact]
+    public void Report_OfAProcessThatIsKilled_HasEveryRoundAndDroppedParty()
+    {
+        var killed = new ReportFile(Folder.Path, Job, new FakeTimeProvider());
+        Commit(killed, 1);
+        killed.Flush();
+        killed.On(new CoordinatorEvent.Dropped(new Round(2), default, "ada", OutCause.Left, "left"));
+        killed.On(new RoundReport(new Round(2), 4, 3, 2, 0.5, 0.25, 0.75, double.NaN, double.NaN, 0, default));
+        var resumed = new DroppedParties();
+
+        resumed.Record(new CoordinatorEvent.Dropped(new Round(3), default, "ada", OutCause.Left, "left"));
+
+        Assert.Equal([1ul, 2], Read().Rounds.Select(r => r.Round));
+        Assert.Equal([2ul, 3], Assert.Single(resumed.WithEarlier(Folder.Path)).Rounds);
+        killed.Flush();
+    }
+
     /// <summary>A foreign file is preserved and does not block the run.</summary>
     [Fact]
     public void Report_WhereSomethingElseIs_PutsThatAside()

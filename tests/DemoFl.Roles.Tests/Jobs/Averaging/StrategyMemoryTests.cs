@@ -10,14 +10,13 @@ public sealed class StrategyMemoryTests : FolderTests
     private readonly Job _job = ExternalJob.Of(1);
 
     /// <summary>The expected weights are those of PyTorch's SGD with lr 1 and momentum 0.9, for a gradient of -1.</summary>
-    [Theory]
-    [InlineData(true, 5.61)]
-    [InlineData(false, 3.9)]
-    public async Task Resume_LargeMemory_ContinuesTheMomentumIfTheStrategyStays(bool keepsStrategy, double expected)
+    [Fact]
+    public async Task Resume_LargeMemory_IsRefusedWithoutTheStrategyAndContinuesTheMomentumWithIt()
     {
         Assert.Equal(2.9, await RunAsync(rounds: 2, new Momentum()), 1e-4);
 
-        Assert.Equal(expected, await RunAsync(rounds: 3, keepsStrategy ? new Momentum() : null), 1e-4);
+        Assert.Equal(2.9, await RunAsync(rounds: 3, strategy: null), 1e-4);
+        Assert.Equal(5.61, await RunAsync(rounds: 3, new Momentum()), 1e-4);
     }
 
     private async Task<float> RunAsync(int rounds, IStrategy? strategy)
@@ -26,7 +25,7 @@ public sealed class StrategyMemoryTests : FolderTests
         var job = _job with { Strategy = strategy, Rules = _job.Rules with { Rounds = rounds } };
         await using var federation = await Federation.StartAsync(job, s => s with { Folder = folder, Resume = Directory.Exists(folder) });
         federation.JoinAll(Enumerable.Range(0, 3).Select(_ => StubTrainer.Moving((_, _) => 1, 10)));
-        await federation.CompleteAsync();
+        await federation.FinishAsync(succeeded: strategy is not null);
         return federation.CommittedModel()[0];
     }
 

@@ -58,7 +58,7 @@ public sealed class TrainingWarningTests
             "the strategy moves running statistics",
             JobOf("bn.running_var", null, "rounds=1") with
             {
-                Strategy = new Scaled(_ => 1.9f),
+                Strategy = new Scaled(() => 1.9f),
             }
         );
 
@@ -92,13 +92,14 @@ public sealed class TrainingWarningTests
     public async Task Run_Strategy_WarnsIfItDiscardsTheUpdates(string tensor, float rate, string? warning) =>
         AssertWarning(
             warning,
-            await RunAsync(JobOf(tensor, null, "rounds=2") with { Strategy = new Scaled(_ => rate) }, _ => Moving(1, 1))
+            await RunAsync(JobOf(tensor, null, "rounds=2") with { Strategy = new Scaled(() => rate) }, _ => Moving(1, 1))
         );
 
     [Fact]
     public async Task Run_StrategyFails_KeepsItsMessageOutOfTheAbort()
     {
-        var strategy = new Scaled(round => round == 1 ? throw new InvalidOperationException("row 7 is odd") : 1);
+        int steps = 0;
+        var strategy = new Scaled(() => ++steps == 1 ? throw new InvalidOperationException("row 7 is odd") : 1);
         await using var federation = await Federation.StartAsync(ExternalJob.Of(1, "rounds=1") with { Strategy = strategy });
         federation.JoinAll(Enumerable.Range(0, 3).Select(_ => Moving(1)));
 
@@ -214,8 +215,8 @@ public sealed class TrainingWarningTests
     private static string[] WarningsOf(string report) =>
         [.. JsonNode.Parse(File.ReadAllText(report))!["warnings"]!.AsArray().GetValues<string>()];
 
-    private sealed class Scaled(Func<ulong, float> rateOf) : IStrategy
+    private sealed class Scaled(Func<float> rate) : IStrategy
     {
-        public void Step(StrategyRound round, Span<float> model) => model[0] += rateOf(round.Round.Value) * round.Mean.Span[0];
+        public void Step(StrategyRound round, Span<float> model) => model[0] += rate() * round.Mean.Span[0];
     }
 }

@@ -53,7 +53,7 @@ public sealed class StrategyTests
         );
         Assert.Equal([42f, 2, 3], step.Parameters.ToArray());
         Assert.All(seen!.Mean.ToArray().Zip([0.25f, -0.25f, 0]), pair => Assert.InRange(pair.First - pair.Second, -1e-4, 1e-4));
-        Assert.Equal((7UL, 4, 400UL), (seen.Round.Value, seen.Parties, seen.Totals.SampleCount));
+        Assert.Equal((2, 4, 400UL), (seen.Number, seen.Parties, seen.Totals.SampleCount));
         Assert.Equal(Spec.Participants, seen.Asked);
     }
 

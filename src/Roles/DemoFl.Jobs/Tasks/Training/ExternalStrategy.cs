@@ -114,17 +114,37 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
         round.Weights.Clear();
         foreach (var entry in left.Weights)
         {
-            if (entry.Node.Length != Hash256.Size)
-            {
-                throw new UnusableSumException(
-                    $"the strategy at {address} names a node by {entry.Node.Length} bytes; ids have {Hash256.Size}"
-                );
-            }
-
-            round.Weights[new NodeId(new Hash256(entry.Node.Span))] = entry.Weight;
+            round.Weights[PartyOf(entry, round)] = entry.Weight;
         }
 
+        round.WeighsByName = left.Weights.Any(entry => entry.Name is not "");
         round.Memory = left.Own.ToByteArray();
+    }
+
+    private NodeId PartyOf(NodeWeight entry, StrategyRound round)
+    {
+        if (entry.Name is not "")
+        {
+            return round.Names?.IdOf(entry.Name) ?? throw Learning.StrategyMemory.UnknownParty(Quoted(entry.Name));
+        }
+
+        if (entry.Node.Length != Hash256.Size)
+        {
+            throw new UnusableSumException($"the strategy at {address} names a node by {entry.Node.Length} bytes; ids have {Hash256.Size}");
+        }
+
+        return new NodeId(new Hash256(entry.Node.Span));
+    }
+
+    private static NodeWeight WeightOf(NodeId party, StrategyRound round)
+    {
+        string? name = round.WeighsByName ? round.Names?.NameOf(party) : null;
+        return new NodeWeight
+        {
+            Node = IdOf(party),
+            Name = name ?? "",
+            Weight = round.Weights[party],
+        };
     }
 
     private StepHeader HeaderOf(StrategyRound round)
@@ -135,8 +155,9 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             Model = model,
             Tensors = { layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             Buffers = { layout.Buffers.Names },
-            Round = round.Round.Value,
+            Round = (ulong)round.Number,
             Asked = { round.Asked.Select(IdOf) },
+            Names = { round.Asked.Select(party => round.Names?.NameOf(party) ?? $"{party.Value}") },
             Parties = (uint)round.Parties,
             Examples = totals.SampleCount,
             Evaluated = totals.Evaluated,
@@ -144,7 +165,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             Accuracy = totals is { Correct: 0, AccuracyRemainder: 0 } ? 0 : Protocol.Judgement.OfParties(totals).Accuracy,
             Memory = new V1.StrategyMemory
             {
-                Weights = { round.Weights.Select(w => new NodeWeight { Node = IdOf(w.Key), Weight = w.Value }) },
+                Weights = { round.Weights.Keys.Select(party => WeightOf(party, round)) },
                 Own = ByteString.CopyFrom(round.Memory),
             },
         };

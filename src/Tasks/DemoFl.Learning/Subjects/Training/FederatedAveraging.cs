@@ -22,6 +22,15 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     /// <exception cref="RescaleException">The sum holds no update.</exception>
     public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
     {
+        // Each step of a strategy leaves its weights, even if there are none.
+        if (Strategy is null && !state.Beside.IsEmpty)
+        {
+            throw UnusableSumException.Refusal(
+                "the run's earlier rounds had a strategy, and now it has none. Resume it with that strategy, or start a new run from its "
+                    + "last model"
+            );
+        }
+
         WeightedMean.RejectOverflow(spec, sum, state.Parameters, layout);
         var contributors = new MetricContributors(rules, spec, sum, state.History);
         if (contributors.Repeat is { } count)
@@ -107,12 +116,14 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         var earlier = StrategyMemory.Read(state);
         var round = new StrategyRound
         {
-            Round = spec.Round,
+            Number = state.ProgressUnder(rules).Done + 1,
+            Names = sum.Names,
             Asked = spec.Participants,
             Parties = sum.Parties,
             Mean = mean,
             Totals = totals,
             Weights = new Dictionary<NodeId, double>(earlier.Weights),
+            WeighsByName = earlier.IsByName,
             Memory = earlier.Own.ToArray(),
         };
         var next = ModelStep.Apply(state, layout, parameters =>
@@ -135,7 +146,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             StrategyBuffers.Check(layout, state.Parameters, mean.Span, next.Values.Span);
         }
 
-        var memory = StrategyMemory.Of(round);
+        var memory = earlier.After(round);
         beside = memory.ToBytes();
         return (next, memory.ToMoments(), totals);
     }

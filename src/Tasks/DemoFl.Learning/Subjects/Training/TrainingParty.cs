@@ -182,7 +182,7 @@ internal sealed class TrainingParty(
     private LanesAnswer WithoutValidationData(RoundSpec spec) =>
         HasFixedParties
             ? EvaluationAnswer(spec, new TrainingResult(0, 0, 0, 0), hasValidationData: false)
-            : throw new NoAnswerException(DropReasons.NoValidationData);
+            : throw new NoAnswerException(DropReasons.NoValidationData) { Cause = DeclineCause.NoValidationData };
 
     private static LanesAnswer EvaluationAnswer(RoundSpec spec, TrainingResult evaluation, bool hasValidationData)
     {
