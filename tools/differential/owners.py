@@ -102,7 +102,9 @@ class Owner:
         model = copy.deepcopy(self.model) if self.setup.slip == "copy" else self.model
         model.zero_grad()
         loss_of(self.setup)(model(self.rows), self.labels).backward()
-        torch.optim.SGD(model.parameters(), rate).step()
+        has_own_rate = self.setup.slip == "default-rate"
+        optimizer = torch.optim.AdamW(model.parameters()) if has_own_rate else torch.optim.SGD(model.parameters(), rate)
+        optimizer.step()
 
     @torch.no_grad()
     def figures(self):

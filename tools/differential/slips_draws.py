@@ -20,7 +20,7 @@ SLIPS = {
     "unshuffled": (LOOPS, "same first batches"),
     "ignored-key": ([*NETWORKS, "logistic"], r"\blr\b"),
     "ignored-config": ([*_AVERAGED_ESTIMATORS, "logistic"], "sets config"),
-    "default-rate": (["pytorch"], "default lr"),
+    "default-rate": (["pytorch"], None),
     "restart": (LOOPS, "restarts in each round"),
     "plateau": (LOOPS, "ReduceLROnPlateau.*patience"),
     "best-by-error": (NETWORKS, None),
@@ -34,7 +34,7 @@ _KEYS = {
     "ignored-key": {"lr": LR, "config": None}, "default-rate": {"lr": None}, "best-by-error": {"best_by": "mae"},
     "unlisted-metric": {"metrics": None}, "class-weights": {"batch": 3}, "interrupt": {"rounds": 1000},
     "ignored-config": {"config": {"rate": LR}}}
-_NEVER_RIGHT = ("other-base", "copy", "unshuffled", "ignored-key", "ignored-config", "default-rate", "restart", "plateau")
+_NEVER_RIGHT = ("other-base", "copy", "unshuffled", "ignored-key", "ignored-config", "restart", "plateau")
 
 
 def draws(seed):

@@ -21,7 +21,6 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
 
     private readonly ModuleModes _modes = new(module);
     private readonly KeptTensors _kept = new();
-    private bool _isSampled;
 
     /// <summary>The hash of the final model that the kept tensors belong to, or null.</summary>
     private string? _result;
@@ -80,7 +79,6 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
 
     public override string? Objection(OfferedJob job) => Use(training: true, tensors =>
         {
-            _isSampled = job.IsSampled;
             ReportListed(tensors, job);
             return ModuleTensor.Mismatch(tensors, job.Tensors) ?? (ChecksFrozen ? FrozenObjection(tensors, job) : null);
         });
@@ -187,10 +185,11 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
     private void Keep(IEnumerable<ModuleTensor> tensors, RoundPlan plan)
     {
         ModuleTensor[] kept = [.. tensors.Where(own => own.IsKept)];
-        if (plan.Round > 1 && _kept.IsEmpty && !_isSampled && kept.Any(own => own.IsLocal && own.Value.requires_grad))
+        if (plan.HasTrainedBefore && _kept.IsEmpty && kept.Any(own => own.IsLocal && own.Value.requires_grad))
         {
-            string text = $"{plan.Party} first trains in round {plan.Round}, so its local tensors start from the module's values.";
-            DiagnosticSink.Report(TrainerCodes.LocalStateMissing.Of(plan.Party, text));
+            throw new InvalidOperationException(
+                "The local tensors of its earlier rounds were lost, as in a restart. Start the job again, and keep this process running."
+            );
         }
 
         _kept.Keep(plan.Round, kept);
@@ -270,7 +269,7 @@ internal sealed class ModuleTrainer(nn.Module module, Func<RoundPlan, RoundSumma
         if (Array.Exists(tensors, own => own.IsLocal))
         {
             string text = $"{plan.Party} evaluates with the module's local tensors, which may not belong to this model.";
-            DiagnosticSink.Report(TrainerCodes.LocalStateMissing.Of(plan.Party, text));
+            DiagnosticSink.Report(TrainerCodes.LocalTensorsReset.Of(plan.Party, text));
         }
 
         return 0;

@@ -1,11 +1,10 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using DemoFl.Sdk;
 using TorchSharp.Modules;
 
 namespace DemoFl.TorchSharp;
 
-/// <summary>Checks the optimiser that a party's function has returned for a round. Thread-safe.</summary>
+/// <summary>Checks the optimiser that a party's function has made for a round, and gives it its own default rate. Thread-safe.</summary>
 internal static class OptimizerChecks
 {
     private static readonly ConditionalWeakTable<optim.Optimizer, object?> Used = [];
@@ -21,18 +20,32 @@ internal static class OptimizerChecks
         }
 
         // An equal number that does not come from the plan is the user's own choice.
-        if (
-            UsualRateOf(optimizer) is { } usual
-            && plan.HasReadLearningRate
-            && optimizer.ParamGroups.Any(group => group.LearningRate == plan.LearningRate)
-        )
+        if (plan is { HasDefaultRate: true, HasReadLearningRate: true } && UsualRateOf(optimizer) is { } usual)
         {
-            string text = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{optimizer.GetType().Name} trains with the job's default lr of {plan.LearningRate}, which is meant for SGD. "
-                    + $"Its usual rate is {usual}. Set JobOptions.LearningRate."
+            UseOwnRate(optimizer, plan.LearningRate, usual);
+        }
+    }
+
+    /// <summary>Replaces the job's default rate, which is meant for SGD.</summary>
+    private static void UseOwnRate(optim.Optimizer optimizer, double ofJob, double usual)
+    {
+        if (!optimizer.ParamGroups.Any(group => group.LearningRate == ofJob))
+        {
+            return;
+        }
+
+        if (optimizer.ParamGroups.Any(group => group.LearningRate != ofJob))
+        {
+            throw new InvalidOperationException(
+                $"Some groups of its {optimizer.GetType().Name} get the job's default lr, which is meant for SGD. "
+                    + "Set JobOptions.LearningRate."
             );
-            plan.WarningIfDefaultRate = TrainerCodes.DefaultLearningRate.Of(optimizer.GetType().Name, text);
+        }
+
+        foreach (var group in optimizer.ParamGroups)
+        {
+            group.LearningRate = usual;
+            group.InitialLearningRate = usual;
         }
     }
 

@@ -14,7 +14,7 @@ import weakref
 from typing import TYPE_CHECKING, Any, Callable, Collection, ContextManager, Dict, Iterable, Mapping, Optional, Protocol, Tuple, TypeVar
 
 from ._calls import CallKind
-from .trainer import Evaluation, GradientSum, Parameters, Plan
+from .trainer import Evaluation, GradientSum, Job, Parameters, Plan
 
 if TYPE_CHECKING:
     from typing_extensions import TypeGuard
@@ -68,6 +68,11 @@ class LoadsPartyState(Protocol):
 class HasLocalTensors(Protocol):
     def local_tensors(self) -> Parameters:
         """The tensors that stay with this party."""
+
+
+class ComparesTensors(Protocol):
+    def _with_own_tensors(self, job: Job) -> str:
+        """The job's ``frozen_fingerprint``, with this trainer's tensors that it does not cover."""
 
 
 class KeepsState(Protocol):

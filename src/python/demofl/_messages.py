@@ -27,7 +27,7 @@ _TRAINER = {
         (1, "epochs", "uint32"), (2, "batch_size", "uint32"), (3, "learning_rate", "double"), (4, "momentum", "double"),
         (5, "weight_decay", "double"), (6, "proximal", "double"), (7, "seed", "fixed64"),
         (8, "stage", "string"), (9, "index", "uint32"), (10, "rounds", "uint32"), (11, "config", "string"),
-        (12, "sample_rate", "double"), (13, "clip", "double"), (14, "repeatable", "bool"),
+        (12, "sample_rate", "double"), (13, "clip", "double"), (14, "repeatable", "bool"), (15, "trained_before", "bool"),
     ],
     "TrainHeader": [
         (1, "party", "string"), (2, "model", "string"), (3, "round", "uint64"), (4, "plan", ".LocalPlan"), (5, "tensors", ".Tensor", True),
@@ -55,10 +55,10 @@ _STRATEGY = {
     "StepHeader": [
         (1, "model", "string"), (2, "tensors", ".Tensor", True), (3, "round", "uint64"), (4, "asked", "bytes", True), (5, "parties", "uint32"),
         (6, "examples", "uint64"), (7, "loss", "double"), (8, "accuracy", "double"), (9, "evaluated", "uint64"), (10, "memory", ".StrategyMemory"),
-        (11, "buffers", "string", True),
+        (11, "buffers", "string", True), (12, "names", "string", True),
     ],
     "StrategyMemory": [(1, "weights", ".NodeWeight", True), (2, "own", "bytes")],
-    "NodeWeight": [(1, "node", "bytes"), (2, "weight", "double")],
+    "NodeWeight": [(1, "node", "bytes"), (2, "weight", "double"), (3, "name", "string")],
     "StepRequest": [(1, "header", ".StepHeader", False, "part"), (2, "piece", "bytes", False, "part")],
     "StepReply": [(1, "piece", "bytes", False, "part"), (2, "summary", ".StrategyMemory", False, "part")],
 }

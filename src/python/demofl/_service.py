@@ -146,12 +146,14 @@ class TrainerService:
         return reply
 
     def _add_notice(self, notice):
-        ignored = self._trainer._ignored_warnings() if supports(self._trainer, IgnoresWarnings) else ()
-        self._warnings.add(notice.ignoring(ignored))
+        self._warnings.add(notice.ignoring(self._ignored_by_trainer()))
+
+    def _ignored_by_trainer(self):
+        return self._trainer._ignored_warnings() if supports(self._trainer, IgnoresWarnings) else ()
 
     def _describe(self, job, request):
         self._warnings.begin(job)
-        self._change = ChangeCheck()
+        self._change.begin(job)
         self._accepted = None
         self._states.note_commit(request.last_run, request.last_model_sha256)
         kind = CallKind.of_job(job)
@@ -225,7 +227,7 @@ class TrainerService:
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
                 buffers = _vectors.buffers_of(update.parameters, shapes)
-                self._change.after(update, plan)
+                self._change.after(update, plan, ignored=[*self._warnings.ignored, *self._ignored_by_trainer()])
                 self._states.note_update(self._stateful)
                 self._states.store(self._stateful, plan)
                 summary = summary_of(update)
@@ -288,7 +290,7 @@ def _plan_of(header, context) -> Plan:
         momentum=plan.momentum, weight_decay=plan.weight_decay, proximal=plan.proximal, seed=plan.seed, stage=plan.stage or "training",
         cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context),
         sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable, run=header.job.run,
-        only_evaluates=header.job.only_evaluates, wants_scores=header.job.wants_scores)
+        only_evaluates=header.job.only_evaluates, wants_scores=header.job.wants_scores, trained_before=plan.trained_before)
 
 
 def _config_of(text: str, context) -> dict:

@@ -31,11 +31,10 @@ class Observation(NamedTuple):
     value: object
 
 
-class KeyState(NamedTuple):
-    """Whether the job sets a key explicitly. It never holds with a node that does not tell."""
+class KeyIsSet(NamedTuple):
+    """Holds if the job sets the key explicitly, and never with a node that does not tell."""
 
     key: str
-    is_set: bool
 
 
 class Notice(NamedTuple):
@@ -44,12 +43,10 @@ class Notice(NamedTuple):
     diagnostic: Diagnostic
     category: Optional[Type[Warning]] = RunWarning
     """None if the user has had the Python warning before the job."""
-    condition: Union[Observation, KeyState, None] = None
+    condition: Union[Observation, KeyIsSet, None] = None
     may_raise: bool = True
     """Whether a filter of Python's may turn the warning into an exception."""
     is_from_program: bool = False
-    usual_with: str = ""
-    """One of a job's ``averaging_keys`` with which correct use has the same signs. The diagnostic is then a note."""
 
     def ignoring(self, codes: Collection[str]) -> Notice:
         return self._replace(diagnostic=_marked(self.diagnostic, codes))
@@ -72,12 +69,12 @@ def warn(code: str, subject: str, text: str, category: Type[Warning] = RunWarnin
     deliver(Notice(diagnostic_of(code, subject, text), category))
 
 
-def warn_without_raising(code: str, subject: str, text: str, usual_with: str = "") -> None:
+def warn_without_raising(code: str, subject: str, text: str) -> None:
     """No filter turns this warning into an exception.
 
     Under an epsilon, a call that failed because of the party's data would tell the server about that data.
     """
-    deliver(Notice(diagnostic_of(code, subject, text), may_raise=False, usual_with=usual_with))
+    deliver(Notice(diagnostic_of(code, subject, text), may_raise=False))
 
 
 def warn_if_repeated(code: str, subject: str, text: str, plan: Plan, value: object) -> None:
@@ -87,12 +84,7 @@ def warn_if_repeated(code: str, subject: str, text: str, plan: Plan, value: obje
 
 def warn_if_set(code: str, key: str, text: str) -> None:
     """Warns if the job sets the key explicitly."""
-    deliver(Notice(diagnostic_of(code, key, text), condition=KeyState(key, is_set=True)))
-
-
-def warn_if_default(code: str, key: str, text: str) -> None:
-    """Warns if the job leaves the key at its default."""
-    deliver(Notice(diagnostic_of(code, key, text), condition=KeyState(key, is_set=False)))
+    deliver(Notice(diagnostic_of(code, key, text), condition=KeyIsSet(key)))
 
 
 def deliver(*notices: Notice) -> None:
@@ -156,8 +148,6 @@ class JobWarnings:
 
     def add(self, notice: Notice, even_if_repeat: bool = False) -> None:
         notice = notice.ignoring(self.ignored)
-        if self._job is not None and notice.usual_with in self._job.averaging_keys:
-            notice = notice._replace(diagnostic=dataclasses.replace(notice.diagnostic, severity="note"))
         key = key_of(notice.diagnostic)
         with _lock:
             is_echo = notice.is_from_program and key in self._sent
@@ -214,8 +204,8 @@ class JobWarnings:
         now = notice.condition
         if now is None:
             return True
-        if isinstance(now, KeyState):
-            return self._job is not None and self._job.keys is not None and (now.key in self._job.keys) == now.is_set
+        if isinstance(now, KeyIsSet):
+            return self._job is not None and now.key in (self._job.keys or ())
         before = self._observed.get((key_of(notice.diagnostic), now.party))
         self._observed[key_of(notice.diagnostic), now.party] = now
         return before is not None and before.round_index != now.round_index and before.value == now.value

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import os
 import pathlib
 import pkgutil
@@ -104,18 +105,19 @@ class FlowerTrainer:
         """Calls ``fit``, or the app's train function."""
         with contextlib.suppress(TypeError):  # there is no client object, or it cannot be a weak key
             _trained_from[self._client_object] = _trained_from.get(self._client_object) or self._own_start
-        layers = OwnLayers(self._client_object) if plan.index > 1 and not self._has_trained else None
+        layers = OwnLayers(self._client_object) if plan.trained_before and not self._has_trained else None
         self._has_trained = True
         arrays = for_client(parameters, self._initial)
         with private_steps_only(modules_in(self._client_object)):
-            reply = _call(self._client.train, arrays, plan, self._train_config)
+            train = functools.partial(self._client.train, trained_before=plan.trained_before)
+            reply = _call(train, arrays, plan, self._train_config)
         trained = from_client(reply.arrays, arrays)
         examples = count_of(reply.examples, least=0)
         if layers is not None and (lost := layers.beside(trained, changed=True)):
             warn_without_raising(
                 "local-state-missing", plan.party,
-                f"the Flower client first trains in round {plan.index}, and has layers of its own, such as '{lost[0]}'; if it has "
-                "trained them before and does not store them itself, they were lost", usual_with="fraction")
+                f"the Flower client was made anew before round {plan.index}, and has layers of its own, such as '{lost[0]}'; unless it "
+                "stores them itself, their earlier training was lost, so start the job again")
         return update_of(trained, examples, figures_of(examples, translate_metrics(reply.metrics, "training")))
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:

@@ -14,6 +14,7 @@ from ._hooks import Lifetime
 from ._records import diagnostic_of
 from ._serving import classes as _classes
 from ._serving.failures import ONLY_EVALUATES
+from ._serving.held_models import TRAINED
 from ._serving.job_states import JobStates
 from ._torch import originals
 from ._torch.classes import classes_of
@@ -26,12 +27,13 @@ from ._torch.modes import Modes
 from ._torch.objective import Metric, Objective, right_answers
 from ._torch.opacus import private_steps_only
 from ._torch.optimizers import OptimizerFactory as OptimizerFactory
-from ._torch.optimizers import factory_of
+from ._torch.optimizers import default_rate_of, factory_of, use_default_rate
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
 from ._torch.shards import region_of
 from ._torch.state import ModuleState, array_of, checksum, is_continuous, spelling
 from ._torch.steps import Scheduler, Steps
+from ._vectors import sha256_of
 from ._warnings import Notice, Notices, deliver, sent_to, warn_without_raising
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
@@ -73,8 +75,9 @@ class PyTorchTrainer:
     optimizer
         Makes a round's optimizer from the parameters and the plan; :func:`sgd` by default. Its state does not outlive the round.
         A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the job's ``lr``, and its ``momentum`` and
-        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence. A module of Opacus is refused with any
-        optimizer but a ``DPOptimizer``, so give it a function that makes one.
+        ``weight-decay`` if they are above 0. The keywords of a ``partial`` take precedence. If the job sets no ``lr``, an optimizer
+        other than ``SGD``, ``ASGD`` and ``Adagrad`` has its own default rate, also where your function gives it the plan's.
+        A module of Opacus is refused with any optimizer but a ``DPOptimizer``, so give it a function that makes one.
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
         they are those of the last training epoch. With class weights or ``ignore_index`` in PyTorch's cross-entropy or NLL, a party's
@@ -179,6 +182,8 @@ class PyTorchTrainer:
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
         self._optimizer = sgd if optimizer is sgd else factory_of(optimizer, schedule is not None)
+        self._default_rate = default_rate_of(optimizer)
+        self._job_has_default_rate = False
         self._sample_count = sample_count
         self._is_uncoupled = False
         self._loss_notices = Notices()
@@ -196,7 +201,7 @@ class PyTorchTrainer:
             own = spelling(shapes, self.model, selection.state.entries)
             try:
                 selection.check_job(own)
-                selection.check_omissions(job, own, self._checks_frozen)
+                selection.check_omissions(job, own, self._checks_frozen, has_trained=self._local.has_trained)
                 if job.per_example:
                     self._require_per_example(selection, own)
                     if not self._is_uncoupled:  # once, because later the module holds weights that the server chose
@@ -208,6 +213,7 @@ class PyTorchTrainer:
                 raise JobRefused(str(error)) from error
             deliver(*self._notices)
             self._local.begin(job)
+            self._job_has_default_rate = job.keys is not None and "lr" not in job.keys
             return shapes
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -217,6 +223,8 @@ class PyTorchTrainer:
         if plan.stage != "training":
             with self._modes.evaluation():
                 return scaling.measure(parameters, self._loop.features(self._dataset, plan), plan)
+        if self._job_has_default_rate and self._default_rate is not None:
+            plan = dataclasses.replace(plan, learning_rate=self._default_rate)
         plan = self._steps.scheduled(plan)
         with self._modes.training(), self._local.training(plan), self._dataset.seeded(plan):
             selection, own = self._load(parameters)
@@ -272,7 +280,8 @@ class PyTorchTrainer:
         The file also has a fingerprint of the frozen weights: four random projections of a sample from each, which tolerate rounding to 16
         bits. A trainer with other weights refuses the job, or under an epsilon only warns its owner. Buffers, local tensors, and tensors
         with fewer than 32 values are not compared, nor is the unused original of a layer that PEFT trains as a copy, such as a
-        classifier's head. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared.
+        classifier's head. Of a frozen layer that is quantised, as in QLoRA, the codes and scales are compared. If a start file has no
+        such fingerprint, a local run compares all tensors that the job leaves out between its trainers, and a node warns of them.
         """
         with self._modes.training():
             selection = self._selection()
@@ -282,10 +291,19 @@ class PyTorchTrainer:
             selection.start(self._checks_frozen, self._classes).save(path)
 
     def load_result(self, parameters: Parameters) -> None:
-        """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
-        JobStates.of(self).check_loaded(parameters)
+        """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call.
+
+        A trainer that was made after the run lacks that party's local tensors, and raises ValueError. Use :meth:`Result.party_model`.
+        """
+        states = JobStates.of(self)
+        states.check_loaded(parameters)
+        if not states.has_been_offered and self._local.is_untrained and sha256_of(parameters) in TRAINED:
+            raise ValueError(
+                "this trainer has had no part in the run, so the local tensors in its module are not known to be its party's; load that "
+                "party's model with demofl.pytorch.load(module, result.party_model(name)). To keep the module's present local tensors, "
+                "use demofl.pytorch.load(module, parameters, strict=False)")
         with self._modes.training():
-            self._local.settle()
+            self._local.settle(is_own_module=not states.stands_for_all)
             selection, _ = self._load(parameters)
             originals.forget(selection.state)
 
@@ -328,6 +346,13 @@ class PyTorchTrainer:
         with self._modes.training():
             metadata = self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
         return _classes.with_classes(metadata, self._classes)
+
+    def _with_own_tensors(self, job: Job) -> str:
+        """The job's fingerprint for the other trainers of this process, with the tensors that it fails to cover."""
+        with self._modes.training():
+            selection = self._selection()
+            names = spelling(dict.fromkeys(job.tensors), self.model, selection.state.entries)
+            return selection.with_own_tensors(job.frozen_fingerprint, names, self._local.has_trained)
 
     def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
         """Tells later whether the module still holds a run's result."""
@@ -372,6 +397,8 @@ class PyTorchTrainer:
 
     def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
         optimizer = self._optimizer(self.model.parameters(), plan)
+        if self._job_has_default_rate and self._default_rate is None and self._steps.schedule is None:
+            plan = use_default_rate(optimizer, plan)
         return self._loop.train(self._dataset, optimizer, shared, plan, self._steps, measure)
 
     def _measure(self, holdout: Source, plan: Plan) -> Evaluation:

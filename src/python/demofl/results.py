@@ -53,6 +53,7 @@ class Result:
     def __init__(self, folder: PathLike) -> None:
         self.folder = path_of(folder)
         self.report, self.json = (json.loads(self._read(name) or "{}") for name in ("report.json", "result.json"))
+        self._add_logged_rows()
         if not self.report and not self.json:
             raise Error(f"{self.folder} has no report.json. Name the folder of a run, or of a downloaded job that has run.", 2)
         self._list({key_of(stored): stored for stored in [*listed_in(self.report), *listed_in(self.json)]}.values())
@@ -70,6 +71,21 @@ class Result:
         """The final model's tensors; None for a query or trees."""
         path = self.model_path
         return _load(path, is_trained=True) if path and path.suffix == ".safetensors" else None
+
+    def party_model(self, party: str) -> Parameters:
+        """After a local run of PyTorch trainers: the final model with this party's own local tensors, for :func:`demofl.pytorch.load`.
+
+        The parties of a list or of ``trainer=`` are ``node-001`` for the index 0, and so on. Raises KeyError if the folder has no trained
+        tensors of that party. They may be stored with pickle, so use only a folder that you trust.
+        """
+        from ._torch.party_tensors import tensors_after
+        model = self._tensors(best=False)
+        own = tensors_after(max(self._checkpoints(), default=0), self.folder / "local", party)
+        if own is None:
+            raise KeyError(
+                f"{self.folder} has no local tensors of {party!r}. It has those of the parties that have trained in a local run, with "
+                "local= and without a local_path=")
+        return {**model, **own}
 
     def checkpoint(self, round: int) -> Parameters:
         """The model's tensors after ``round``, as :attr:`history` counts. Raises KeyError if the run has not kept that checkpoint."""
@@ -229,6 +245,19 @@ class Result:
         predictions = _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
         issued.check(predictions, "The rows are predicted")
         return predictions
+
+    def _add_logged_rows(self) -> None:
+        """A run that was killed has its last rows only in the report's log."""
+        for line in self._read("report.json.log").splitlines():
+            try:
+                addition = json.loads(line)
+            except ValueError:  # the crash has torn this line
+                continue
+            for kind in ("rounds", "evaluations"):
+                for row in addition[kind]:
+                    rows = self.report.setdefault(kind, [])
+                    if not rows or rows[-1]["round"] < row["round"]:
+                        rows.append(row)
 
     def _checkpoints(self) -> Dict[int, Path]:
         """An evaluation round saves its model again, and that file may be the one that is left."""

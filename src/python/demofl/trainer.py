@@ -106,6 +106,9 @@ class Plan:
     wants_scores: bool = False
     """Whether the job has ``curves``, so that an :class:`Evaluation` needs its ``scores``."""
 
+    trained_before: bool = False
+    """Whether this party has trained in an earlier round of the run. A trainer that has no state from that round has lost it."""
+
     def __post_init__(self) -> None:
         if self.index == 0 and self.stage != "evaluation":
             object.__setattr__(self, "index", self.round)

@@ -71,7 +71,7 @@ def test_a_program_that_states_no_protocol_version_must_be_upgraded(monkeypatch)
 
 
 def test_every_code_of_the_package_is_declared():
-    origins = {"warn", "warn_without_raising", "warn_if_set", "warn_if_default", "warn_if_repeated", "diagnostic_of"}
+    origins = {"warn", "warn_without_raising", "warn_if_set", "warn_if_repeated", "diagnostic_of"}
     used = {ast.literal_eval(call.args[0]) for name, call in calls() if name in origins}
 
     assert "weights-unchanged" in used and {*used, FIT_INTERRUPTED} - set(CODES) == set()
@@ -267,13 +267,3 @@ def test_one_party_cannot_ignore_the_warning_of_another(recwarn):
         issued.add(Notice(OWNERS).ignoring(codes))
 
     assert issued.diagnostics == issued_in(recwarn) == [OWNERS]
-
-
-@pytest.mark.parametrize("keys, severity", [((), "warning"), (("fraction",), "note")])
-def test_a_finding_that_a_job_key_explains_is_a_note(keys, severity, recwarn):
-    issued = JobWarnings()
-    issued.begin(demofl.Job("a", "external", {}, averaging_keys=keys))
-
-    issued.add(Notice(diagnostic_of("local-state-missing", "a", "Late."), usual_with="fraction"))
-
-    assert [found.severity for found in issued.for_node()] == [severity]

@@ -52,7 +52,7 @@ def test_bad_metrics_are_refused(serve, metrics, words):
 
 def test_the_plan_has_index_rounds_and_config(serve):
     plans = []
-    caller = serve(FunctionTrainer(lambda parameters, plan: plans.append(plan) or demofl.Update(parameters, 1, 0, 0, 0)))
+    caller = serve(FunctionTrainer(lambda parameters, plan: plans.append(plan) or demofl.Update(parameters, 0, 0, 0, 0)))
     caller.train(MODEL, round=7, index=3, rounds=10, config='{"warmup": 2}')
     caller.train(MODEL, round=7)
     assert [(plan.index, plan.rounds, plan.config) for plan in plans] == [(3, 10, {"warmup": 2}), (7, 0, {})]

@@ -227,17 +227,29 @@ def test_a_bare_app_is_a_party_with_its_partition():
 
 
 @needs_flower
-@pytest.mark.parametrize("first, warnings", [(1, 0), (3, 1)])
-def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, warned):
+@pytest.mark.parametrize("trained_before, warnings", [(False, 0), (True, 1)])
+def test_an_app_that_has_lost_its_state_warns_once(trained_before, warnings, warned):
     def train(content, context):
         context.state["own"] = MetricRecord({"steps": 1})
         return RecordDict({"arrays": content["arrays"], "metrics": MetricRecord({"num-examples": 1})})
 
     trainer = FlowerTrainer(app_of(train), initial=MODEL)
-    for index in (first, first + 1):
-        trainer.train(MODEL, plan(index))
+    trainer.train(MODEL, plan(3, trained_before=trained_before))
+    trainer.train(MODEL, plan(4, trained_before=True))
 
     assert warned().count("context.state started empty") == warnings
+
+
+@needs_flower
+def test_an_app_that_has_lost_its_arrays_refuses_every_later_round():
+    def train(content, context):
+        context.state["head"] = content["arrays"]
+        return RecordDict({"arrays": content["arrays"], "metrics": MetricRecord({"num-examples": 1})})
+
+    trainer = FlowerTrainer(app_of(train), initial=MODEL)
+    for index in (3, 4):
+        with pytest.raises(ValueError, match="context.state were lost"):
+            trainer.train(MODEL, plan(index, trained_before=True))
 
 
 class Remembering(NumPyClient):

@@ -93,13 +93,12 @@ def test_a_model_without_its_layers_is_marked_only_if_they_matter(stay, recwarn,
     assert any(caught.category is demofl.RunWarning for caught in recwarn) == uses_head
 
 
-def test_a_job_that_returns_after_too_many_others_warns(stay):
+def test_a_job_that_returns_after_too_many_others_is_refused(stay):
     node = stay(Personal())
     node.job(START, [1], run="stopped")
     for _ in range(KEPT_RUNS + 1):
         node.job(START, [1])
-    with pytest.warns(demofl.RunWarning, match="after more than 4 others"):
-        node.job(START, [2], run="stopped")
+    assert "after more than 4 others, so its local tensors are lost" in node.join(START, "stopped")
 
 
 @pytest.mark.parametrize("shared, is_personal", [(["weight"], True), (["weight", "bias"], False)])
@@ -125,6 +124,6 @@ def test_a_new_client_shows_its_own_layers_in_its_module(warned, shared, is_pers
     evaluation = plan(stage="evaluation", only_evaluates=True)
 
     assert bool(FlowerTrainer(client).evaluate(model, evaluation).untrained_local) == is_personal
-    FlowerTrainer(client).train(model, plan(round=3))
+    FlowerTrainer(client).train(model, plan(round=3, trained_before=True))
     assert ("layers of its own, such as 'bias'" in warned()) == is_personal
     assert not FlowerTrainer(client).evaluate(model, evaluation).untrained_local

@@ -139,15 +139,15 @@ def test_a_party_without_a_file_does_not_start_from_anothers_file(tmp_path):
 
 
 @pytest.mark.parametrize("step", [0, 1])
-def test_a_late_start_names_an_integer_buffer_only_if_training_changes_it(step, warned):
+def test_a_restart_names_an_integer_buffer_only_if_training_changes_it(step, warned):
     model = normed()
     model.register_buffer("step", torch.tensor(0))
     model.register_forward_hook(lambda module, *_: setattr(module, "step", module.step + step))
     trainer = trainer_of(model)
 
-    trainer.train(start_of(trainer), plan(round=2))
+    trainer.train(start_of(trainer), plan(round=2, trained_before=True))
 
-    assert ("local tensors 'step' start from their initial values" in warned()) == bool(step)
+    assert ("lost the values that 'step' had" in warned()) == bool(step)
 
 
 def test_second_job_continues_from_the_local_tensors_whatever_its_index():
@@ -167,21 +167,32 @@ def test_diverged_round_leaves_the_local_tensors():
     np.testing.assert_equal(trainer.local_tensors(), before)
 
 
-@pytest.mark.parametrize("kept", [True, False])
-def test_resume_restores_local_tensors_or_says_that_they_are_lost(kept, tmp_path, warned):
+def test_resume_restores_local_tensors(tmp_path):
     path = str(tmp_path / "local" / "a.pt")
     first = trainer_of(normed(), local="2")
     second = trainer_of(normed(), local="2")
-    first.keep_state(path if kept else None, False)
+    first.keep_state(path, False)
     start = start_of(first)
     first.train(start, plan())
     second.keep_state(path, True)
 
     for trainer in (second, first):
-        trainer.train(start, plan(round=2))
+        trainer.train(start, plan(round=2, trained_before=True))
 
-    assert ("local tensors '2.weight', '2.bias' start from their initial values" in warned()) != kept
-    assert np.array_equal(first.local_tensors()["2.bias"], second.local_tensors()["2.bias"]) == kept
+    np.testing.assert_equal(first.local_tensors(), second.local_tensors())
+
+
+def test_lost_local_tensors_are_refused_and_a_late_party_is_silent(warned):
+    trainer = trainer_of(normed(), local="2")
+    start = start_of(trainer)
+    for index in (2, 3):
+        with pytest.raises(ValueError, match="were lost.*local_path="):
+            trainer.train(start, plan(round=index, trained_before=True))
+
+    trainer.train(start, plan(round=4))
+    trainer.train(start, plan(round=5, trained_before=True))
+
+    assert warned() == ""
 
 
 @pytest.mark.parametrize("repeatable", [True, False])

@@ -1,10 +1,11 @@
 """Ordinary slips with PyTorchTrainer, each beside the correct use that must stay silent."""
 
+import copy
 import functools
 import warnings
 
 import pytest
-from torch_reference import F, PAIRS, X, Y, data, nn, plan, pytorch, torch
+from torch_reference import F, PAIRS, X, Y, assert_matches, data, nn, plan, pytorch, torch
 
 import demofl
 from demofl._warnings import JobWarnings, sent_to
@@ -40,8 +41,6 @@ def warnings_of(keys, dataset=PAIRS, decay=0.1, **options):
 
 
 @pytest.mark.parametrize("keys, options, words", [
-    ((), {"optimizer": torch.optim.AdamW}, "AdamW trains with the job's default lr"),
-    ((), {"optimizer": lambda weights, given: Adam(weights, given.learning_rate)}, "usual rate is 0.001"),
     (("lr",), {"optimizer": functools.partial(Adam, lr=1e-3)}, "sets lr"),
     (("lr",), {"optimizer": lambda weights, given: Adam(weights)}, "sets lr"),
     (("lr",), {"schedule": lambda given: 0.1 / given.index}, "sets lr"),
@@ -113,3 +112,74 @@ def test_weighted_loss_inside_the_module_is_that_of_one_batch():
     figures = pytorch.PyTorchTrainer(model, examples, None, holdout=examples).evaluate(pytorch.tensors_of(model), plan(batch_size=2))
 
     assert figures.loss_sum / figures.evaluated == pytest.approx(model(X, Y)["loss"].item(), rel=1e-5)
+
+
+@pytest.mark.parametrize("keys, options, reference", [
+    ((), {"optimizer": torch.optim.AdamW}, torch.optim.AdamW),
+    ((), {"optimizer": torch.optim.Adadelta}, torch.optim.Adadelta),
+    ((), {"optimizer": functools.partial(Adam, eps=0.1)}, functools.partial(Adam, eps=0.1)),
+    ((), {"optimizer": Adam, "schedule": lambda given: given.learning_rate / 2}, functools.partial(Adam, lr=0.0005)),
+    ((), {"optimizer": lambda weights, given: torch.optim.RMSprop(weights, given.learning_rate)}, torch.optim.RMSprop),
+    ((), {"optimizer": lambda weights, given: Adam(weights, 0.2)}, functools.partial(Adam, lr=0.2)),
+    ((), {"optimizer": torch.optim.SGD}, functools.partial(torch.optim.SGD, lr=0.05)),
+    (("lr",), {"optimizer": Adam}, functools.partial(Adam, lr=0.05))])
+def test_an_optimiser_has_its_own_rate_unless_the_job_sets_one(keys, options, reference):
+    model = nn.Linear(3, 2)
+    plain = copy.deepcopy(model)
+    optimizer = reference(plain.parameters())
+    F.cross_entropy(plain(X), Y).backward()
+    optimizer.step()
+    trainer = pytorch.PyTorchTrainer(model, PAIRS, F.cross_entropy, **options)
+    trainer.describe(demofl.Job("a", "external", {}, keys=keys))
+
+    update = trainer.train(pytorch.tensors_of(model), plan(epochs=1, learning_rate=0.05))
+
+    assert_matches(update.parameters, plain.state_dict())
+
+
+def test_groups_of_which_only_some_have_the_default_rate_are_refused():
+    model = nn.Linear(3, 2)
+
+    def optimizer(weights, given):
+        return Adam([{"params": [model.weight], "lr": given.learning_rate / 10}, {"params": [model.bias]}], given.learning_rate)
+
+    trainer = pytorch.PyTorchTrainer(model, PAIRS, F.cross_entropy, optimizer=optimizer)
+    trainer.describe(demofl.Job("a", "external", {}, keys=()))
+
+    with pytest.raises(ValueError, match="set lr in the job"):
+        trainer.train(pytorch.tensors_of(model), plan())
+
+
+def test_a_batch_without_targets_counts_in_no_figure():
+    targets = Y.clone()
+    targets[5] = -100
+    model = nn.Linear(3, 2)
+    trainer = pytorch.PyTorchTrainer(model, data.TensorDataset(X, targets), F.cross_entropy)
+
+    update = trainer.train(pytorch.tensors_of(model), plan(batch_size=1, learning_rate=0.0))
+
+    assert update.evaluated == 11
+    assert update.loss_sum / 11 == pytest.approx(F.cross_entropy(model(X), targets).item())
+
+
+def test_a_loss_that_is_not_a_number_for_another_cause_is_kept():
+    rows = X.clone()
+    rows[11] = torch.nan
+    model = nn.Linear(3, 2)
+    trainer = pytorch.PyTorchTrainer(model, data.DataLoader(data.TensorDataset(rows, Y), 1), F.cross_entropy)
+
+    assert trainer.train(pytorch.tensors_of(model), plan(epochs=1, batch_size=1)).loss_sum == pytest.approx(torch.nan, nan_ok=True)
+
+
+@pytest.mark.parametrize("values, is_named", [
+    (torch.ones(1, 1, 8, 8, dtype=torch.bool).tril(), False), (torch.full((8, 8), -torch.inf).triu(1), False),
+    (torch.ones(8, 8, dtype=torch.uint8).tril().triu(-2), False), (torch.arange(8).expand(1, -1), False),
+    (torch.tensor([2, 0, 3, 1]), True), (torch.arange(64).reshape(8, 8) < 20, True),
+], ids=["causal", "additive", "window", "positions", "permutation", "other mask"])
+def test_a_buffer_that_follows_from_its_shape_is_no_unchecked_weight(values, is_named, warned):
+    model = nn.Linear(3, 2)
+    model.register_buffer("mask", values)
+
+    pytorch.PyTorchTrainer(model, PAIRS, F.cross_entropy).describe(demofl.Job("a", "external", {}))
+
+    assert ("neither averaged nor compared" in warned()) == is_named

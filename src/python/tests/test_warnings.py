@@ -8,6 +8,7 @@ import warnings
 from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from threading import RLock
 
+import grpc
 import numpy as np
 import pytest
 
@@ -44,10 +45,19 @@ def warnings_of(caller, run="first", rounds=3):
 
 @pytest.mark.parametrize("rounds", [1, 3])
 @pytest.mark.parametrize("train", [stepping("w", lambda plan: 0 * plan.learning_rate), stepping("norm.running_mean")])
-def test_unchanged_weights_warn(serve, train, rounds):
-    (text,) = warnings_of(serve(FunctionTrainer(train)), rounds=rounds)
+def test_unchanged_weights_fail_the_round(serve, train, rounds):
+    with pytest.raises(grpc.RpcError, match="returns the weights that it received"):
+        warnings_of(serve(FunctionTrainer(train)), rounds=rounds)
 
-    assert "ada returns the weights that it received" in text
+
+@pytest.mark.parametrize("loss, keys, ignored, count", [(0.0, [], [], 1), (1.0, ["epsilon"], [], 1), (1.0, [], ["weights-unchanged"], 0)])
+def test_unchanged_weights_go_on_if_they_fit_or_are_private_or_meant(serve, warned, loss, keys, ignored, count):
+    caller = serve(FunctionTrainer(lambda parameters, plan: demofl.Update(parameters, 1, loss, 0, 1)), ignore_warnings=ignored)
+    caller._describe(wire.DescribeRequest(party="ada", run="first", averaging_keys=keys), timeout=60)
+
+    caller.train(MODEL, rounds=1)
+
+    assert warned().count("ada returns the weights that it received") == count
 
 
 @pytest.mark.parametrize("steps", [(1, 1, 1), (0, 1, 1), (1, 0, 0)])

@@ -81,10 +81,21 @@ public sealed class RunTests : FolderTests
     [Fact]
     public async Task Run_TrainerThatIgnoresItsInput_Warns()
     {
-        var result = await Federation.RunAsync(With((_, _) => new(1, 1) { Metrics = { ["f1"] = (1, 1) } }), JobOf(2), null, null, InTime);
+        var result = await Federation.RunAsync(With((_, _) => new(1, 0) { Metrics = { ["f1"] = (1, 1) } }), JobOf(2), null, null, InTime);
 
         string[] parts = ["RoundPlan.LearningRate", "cyd returns the weights that it received", "metrics f1 stay"];
         Assert.All(parts, part => Assert.Single(result.Warnings, warning => warning.Contains(part, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Run_UnchangedWeightsWithALoss_FailsUnlessThatIsMeant()
+    {
+        var parties = With((_, _) => new(1, 1));
+
+        await FailureAsync(Federation.RunAsync(parties, JobOf(2), null, null, InTime), "returns the weights that it received");
+        var meant = await Federation.RunAsync(parties, JobOf(2), new() { IgnoreWarnings = ["weights-unchanged"] }, null, InTime);
+
+        Assert.True(meant.Succeeded);
     }
 
     [Fact]

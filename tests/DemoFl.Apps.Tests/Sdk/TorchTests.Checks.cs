@@ -23,23 +23,26 @@ public sealed partial class TorchTests
     }
 
     [TorchFact]
-    public async Task Run_Adam_WarnsOnlyOfTheDefaultRate()
+    public async Task Run_Adam_HasItsOwnRateUnlessOneIsSet()
     {
-        Assert.Matches("Adam trains with the job's default lr of 0.05,", Assert.Single(await WarningsAsync(ofJob: null, own: null)));
-        Assert.Empty(await WarningsAsync(ofJob: 0.05, own: null));
-        Assert.Empty(await WarningsAsync(ofJob: null, own: 0.05));
+        Assert.Equal(0.001, await RateAsync(ofJob: null, own: null));
+        Assert.Equal(0.05, await RateAsync(ofJob: 0.05, own: null));
+        Assert.Equal(0.05, await RateAsync(ofJob: null, own: 0.05));
 
-        async Task<IReadOnlyList<string>> WarningsAsync(double? ofJob, double? own)
+        // The first step of Adam moves each weight by its rate, and all parties have the same rows.
+        async Task<double> RateAsync(double? ofJob, double? own)
         {
             var model = nn.Linear(4, 2);
+            var before = model.weight!.detach().clone();
             var result = await RunAsync(
                 i =>
-                    new(Names[i], model, _inputs[i], TargetsOf(i), Loss, optimizer: (all, plan) =>
+                    new(Names[i], model, _inputs[0], TargetsOf(0), Loss, optimizer: (all, plan) =>
                         optim.Adam(all, own ?? plan.LearningRate)
                     ),
-                new() { Rounds = 2, LearningRate = ofJob }
+                new() { Rounds = 1, BatchSize = 100, LearningRate = ofJob }
             );
-            return result.Warnings;
+            Assert.Empty(result.Warnings);
+            return Math.Round((model.weight - before).abs().max().ToDouble(), 4);
         }
     }
 

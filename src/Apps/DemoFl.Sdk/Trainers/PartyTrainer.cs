@@ -6,15 +6,8 @@ namespace DemoFl.Sdk;
 /// <param name="Tensors">The tensors that it averages.</param>
 /// <param name="FrozenFingerprint">The start file's fingerprint of the weights that it leaves out, or empty.</param>
 /// <param name="HasEpsilon">Whether the server must not learn of anything that may derive from the owner's data.</param>
-/// <param name="IsSampled">Whether only some parties train in each round.</param>
 /// <param name="CallKind">The kind of its main calls.</param>
-internal sealed record OfferedJob(
-    TensorShape[] Tensors,
-    string FrozenFingerprint,
-    bool HasEpsilon,
-    bool IsSampled,
-    TrainerCallKind CallKind
-);
+internal sealed record OfferedJob(TensorShape[] Tensors, string FrozenFingerprint, bool HasEpsilon, TrainerCallKind CallKind);
 
 /// <summary>The user's side of a party that trains.</summary>
 internal abstract class PartyTrainer

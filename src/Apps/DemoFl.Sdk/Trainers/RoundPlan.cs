@@ -89,8 +89,11 @@ public sealed class RoundPlan
 
     internal bool HasReadLearningRate => _read.ContainsKey(nameof(LearningRate));
 
-    /// <summary>A trainer's warning, which is issued only if the job leaves <c>lr</c> at its default.</summary>
-    internal Diagnostic? WarningIfDefaultRate { get; set; }
+    /// <summary>Whether the job is known to leave <c>lr</c> at its default.</summary>
+    internal bool HasDefaultRate { get; private init; }
+
+    /// <summary>Whether the party has trained in an earlier round of this run, also before its node restarted.</summary>
+    internal bool HasTrainedBefore { get; private init; }
 
     /// <summary>Set by a trainer that validates with local tensors that it has never trained.</summary>
     internal bool HasUntrainedLocal { get; set; }
@@ -115,6 +118,8 @@ public sealed class RoundPlan
             Config = JsonElement.Parse(plan.Config is "" ? "{}" : plan.Config),
             IsRepeatable = plan.Repeatable,
             WantsScores = header.Job.WantsScores,
+            HasDefaultRate = header.Job.KnowsGivenKeys && !header.Job.GivenKeys.Contains(LocalTrainingKeys.LearningRate.Key),
+            HasTrainedBefore = plan.TrainedBefore,
             Kind = kind,
             EvaluatesLastModel = kind == TrainerCallKind.Evaluate && header.Job.StartSha256 == header.Job.LastModelSha256,
             CancellationToken = cancellation,

@@ -10,8 +10,6 @@ namespace DemoFl.Sdk;
 /// <summary>Answers a node's calls with a party's trainer, and warns of the slips that only this side can see.</summary>
 internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers host) : IInProcessTrainer
 {
-    private const string FractionKey = "fraction";
-
     private JobChecks _checks = new("");
 
     public string Name => name;
@@ -24,8 +22,7 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             return new TrainerDescription { Objection = "a C# trainer cannot clip each example's gradient; set unit to owner in the job" };
         }
 
-        bool isSampled = request.AveragingKeys.Contains(FractionKey);
-        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), isSampled, kind);
+        var job = new OfferedJob(ShapesOf(request.Tensors), request.FrozenFingerprint, HasEpsilon(request), kind);
         try
         {
             string? objection = await host.InTurnAsync(name, () => trainer.Objection(job), cancellation);
@@ -91,7 +88,7 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
             _checks = _checks.Run == plan.Run ? _checks : new JobChecks(plan.Run);
             if (!isEvaluation)
             {
-                WarnOfTraining(header.Job, plan, summary.Examples, weights, model.Span);
+                CheckTraining(header.Job, plan, summary, weights, model.Span);
                 weights.CopyTo(answer.Span);
             }
 
@@ -110,16 +107,11 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         }
     }
 
-    private void WarnOfTraining(DescribeRequest job, RoundPlan plan, long examples, ModelWeights trained, ReadOnlySpan<float> received)
+    private void CheckTraining(DescribeRequest job, RoundPlan plan, RoundSummary summary, ModelWeights trained, ReadOnlySpan<float> before)
     {
-        if (examples < 1)
+        if (summary.Examples < 1)
         {
             return;
-        }
-
-        if (plan.WarningIfDefaultRate is { } warning && job.KnowsGivenKeys && !job.GivenKeys.Contains(LocalTrainingKeys.LearningRate.Key))
-        {
-            DiagnosticSink.Report(warning);
         }
 
         // A trainer may keep the settings that it read in the first round.
@@ -131,18 +123,28 @@ internal sealed class ServedTrainer(string name, PartyTrainer trainer, Trainers 
         }
 
         // A warm-up may leave the first of several rounds without a step.
-        _checks.HasChanged = _checks.HasChanged || HasChanged(trained, received);
+        _checks.HasChanged = _checks.HasChanged || HasChanged(trained, before);
         _checks.FirstRound ??= plan.Round;
         if (!_checks.HasChanged && (plan.Rounds == 1 || plan.Round != _checks.FirstRound))
         {
-            DiagnosticSink.Report(
-                TrainerCodes.WeightsUnchanged.Of(
-                    name,
-                    $"The trainer of {name} returns the weights that it received, so its data does not reach the model. "
-                        + "Train those weights, and not a copy of them."
-                )
-            );
+            RefuseUnchanged(job, summary);
         }
+    }
+
+    /// <summary>Only warns if the party has nothing to learn, if its user expects it, or if a failure would tell of its data.</summary>
+    private void RefuseUnchanged(DescribeRequest job, RoundSummary summary)
+    {
+        const string Finding =
+            "returns the weights that it received, so its data does not reach the model. Train those weights, and not a copy of them.";
+        var code = TrainerCodes.WeightsUnchanged;
+        bool fitsPerfectly = summary.Loss == 0 || summary.Accuracy == 1;
+        bool isExpected = host.Call.IgnoredCodes.Contains(code.Name);
+        if (!fitsPerfectly && !isExpected && !HasEpsilon(job))
+        {
+            throw new InvalidOperationException($"It {Finding} For a party that is meant to be idle, ignore the warning {code.Name}.");
+        }
+
+        DiagnosticSink.Report(code.Of(name, $"The trainer of {name} {Finding}"));
     }
 
     /// <summary>Running statistics do not count, because a forward pass changes them even if the optimiser has another module.</summary>

@@ -8,7 +8,8 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode WeightsUnchanged = new(
         "weights-unchanged",
         Owner,
-        "A trainer returns the weights that it received, in a job's only round or in its first two. The first such party is named.",
+        "A trainer returns the weights that it received, in a job's only round or in its first two. Its round fails, unless it reports a "
+            + "perfect fit, the job has an epsilon, or you ignore this code because the party is meant to be idle.",
         "Train the model that DemoFl loads and not a copy of it, and give that model's parameters to the optimiser."
     );
 
@@ -17,13 +18,6 @@ internal static class TrainerCodes
         Owner,
         "The job sets a key that the trainer does not use, such as `lr` in a loop that never reads the plan's learning rate.",
         "Use the plan's value in the trainer, or leave the key out of the job."
-    );
-
-    public static readonly DiagnosticCode DefaultLearningRate = new(
-        "default-learning-rate",
-        Owner,
-        "An optimiser such as Adam gets the default `lr` of 0.05, which is meant for SGD and is far from its own usual rate.",
-        "Set `lr` in the job."
     );
 
     public static readonly DiagnosticCode WeightDecayKept = new(
@@ -67,7 +61,8 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode FrozenWeightsUnchecked = new(
         "frozen-weights-unchecked",
         Owner,
-        "The model has tensors that the job neither averages nor compares with those of the start model.",
+        "The model has tensors that the job neither averages nor compares with those of the start model. Causal masks and position "
+            + "numbers do not count, and a local run in Python compares its parties' tensors itself.",
         "Write the start model with the trainer, or load the same values at every party and turn the check of frozen weights off."
     );
 
@@ -131,10 +126,9 @@ internal static class TrainerCodes
     public static readonly DiagnosticCode LocalStateMissing = new(
         "local-state-missing",
         Owner,
-        "A party first trains after round 1, without local tensors or a Flower `context.state`. If it has trained before, these were "
-            + "lost, as after a node's restart or more than four other jobs. A resumed local run may also lack a client's attribute. "
-            + "With `fraction` below 1 a late first round is usual, and this is a note.",
-        "Keep local tensors in a file with `local_path=`. Ignore this code if the party has not trained in this job before."
+        "A party has trained in this job before, and has lost state that may not affect the model: an integer buffer, a module's extra "
+            + "state, or that of a Flower client. A party that has lost its local tensors refuses to go on.",
+        "If training depends on that state, start the job again. Keep tensors in a file with `local_path=`."
     );
 
     public static readonly DiagnosticCode BudgetAttributeReset = new(
@@ -230,13 +224,6 @@ internal static class TrainerCodes
         Owner,
         "The job replaces a setting of a scikit-learn estimator, such as its learning rate, without naming it.",
         "Set the key in the job, or write the start file with this trainer. Use a constant learning rate."
-    );
-
-    public static readonly DiagnosticCode EstimatorNotPooled = new(
-        "estimator-not-pooled",
-        Owner,
-        "A job key or the start file rules out the pooled fit, so a `LogisticRegression` gives the mean of local fits.",
-        "Remove the key that the text names, or write the start file with this trainer."
     );
 
     public static readonly DiagnosticCode EstimatorNotConverged = new(

@@ -69,6 +69,9 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
     /// <summary>The process of a job's own code; null for a trainer that the owner starts.</summary>
     internal ITrainerProcess? Process { get; init; }
 
+    /// <summary>The runs in which this party has trained. Set it before the node joins.</summary>
+    internal TrainedRuns Trained { get; set; } = new();
+
     /// <summary>The hash of the newest committed model, or null.</summary>
     internal Hash256? LastModel => _lastCommit?.Model;
 
@@ -118,7 +121,7 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
 
         // Scores return in the stream.
         _onlyStreams = job.WantsScores;
-        _requests = new TrainerRequests(party, job, _lastCommit);
+        _requests = new TrainerRequests(party, job, _lastCommit) { Trained = Trained };
         var request = _requests.Describe();
         bool needsDescription = job.CallKind == TrainerCallKind.Evaluate;
         var deadline = needsDescription ? EvaluationDescribeDeadline : DescribeDeadline;
@@ -192,6 +195,7 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
         var header = _requests!.HeaderOf(spec);
         var result = await CallAsync(spec, call => call.RunAsync(header, parameters, job.Tensors, cancellation), cancellation);
         _columns?.Restore(kept, parameters.Span, spec.Training.Stage);
+        NoteTraining(header);
         return result;
     }
 
@@ -210,6 +214,7 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
         if (TrainerCallKinds.FromWire(header) == TrainerCallKind.Train)
         {
             long weight = await InvokeAsync(order, call => call.TrainUncheckedAsync(header, values, cancellation), cancellation);
+            NoteTraining(header);
             if (TrainerCall.FirstNonFinite(values.Span, job.Tensors) is var (tensor, _, _))
             {
                 WarnOfZero(order.Round, tensor.ToString());
@@ -219,6 +224,14 @@ internal sealed class ExternalTrainer(string party, TrainerAddress address, ILog
         }
 
         return await InvokeAsync(order, call => call.SumGradientsAsync(header, values, job.Tensors, cancellation), cancellation);
+    }
+
+    private void NoteTraining(TrainHeader header)
+    {
+        if (TrainerCallKinds.FromWire(header) == TrainerCallKind.Train)
+        {
+            Trained.Add(header.Job.Run, header.Plan.Index);
+        }
     }
 
     private async Task<TrainingResult> CallAsync(

@@ -11,6 +11,8 @@ namespace DemoFl.Node.Trainers;
 /// <param name="lastCommit">The newest model that the node had seen committed when it joined, or null.</param>
 internal sealed class TrainerRequests(string party, JobTerms job, (RunId Run, Hash256 Model)? lastCommit)
 {
+    public TrainedRuns Trained { get; init; } = new();
+
     private IEnumerable<Tensor> Tensors => job.Tensors.Tensors.Select(tensor => TensorLists.ToWire(tensor.Name, tensor.Dimensions));
 
     /// <summary>Asks whether the trainer can do the job.</summary>
@@ -80,8 +82,11 @@ internal sealed class TrainerRequests(string party, JobTerms job, (RunId Run, Ha
             _ => TrainerCallKind.Train,
         };
 
-    private TrainHeader HeaderOf(Round round, LocalPlan plan) =>
-        new()
+    private TrainHeader HeaderOf(Round round, LocalPlan plan)
+    {
+        var request = JobWithoutTensors();
+        plan.TrainedBefore = Trained.HasTrainedBefore(request.Run, plan.Index);
+        return new TrainHeader
         {
             Party = party,
             Model = job.Model,
@@ -89,8 +94,9 @@ internal sealed class TrainerRequests(string party, JobTerms job, (RunId Run, Ha
             Plan = plan,
             Tensors = { Tensors },
             ByteLength = sizeof(float) * (ulong)job.Dimension,
-            Job = JobWithoutTensors(),
+            Job = request,
         };
+    }
 
     /// <summary>Every call repeats the job, because the trainer may have restarted since it was asked.</summary>
     private DescribeRequest JobWithoutTensors()

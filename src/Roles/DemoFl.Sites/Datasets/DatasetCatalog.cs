@@ -166,6 +166,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
                     ? first.For(party)
                     : connected[spec] = await ConnectAsync(party, spec, logging, cancellation)
             );
+            trainers[^1].Trained = new TrainedRuns(owner.TrainedRunsOf(party));
         }
 
         return new TrainerDataset(trainers, [.. parties.Select(party => owner.TrainerBookOf(party, name))], line =>

@@ -71,6 +71,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     public string TrainerBookOf(string node, string dataset) =>
         InState(dataset == DataSettings.Unnamed ? $"{node}.trainer.book" : $"{node}+{dataset}.trainer.book");
 
+    /// <summary>The file of the runs in which a node's trainers have trained.</summary>
+    public string TrainedRunsOf(string node) => InState($"{node}.trained-runs");
+
     /// <exception cref="CliException">The policy has a limit that could not be enforced on these datasets.</exception>
     public static void RequireFit(OwnerPolicy? policy, DataSettings data)
     {

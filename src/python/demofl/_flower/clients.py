@@ -120,7 +120,7 @@ class NumPyCaller:
     def load_state(self, state: Any) -> None:
         raise ValueError("a NumPyClient has no context.state; resume with the run's ClientApp")
 
-    def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+    def train(self, arrays: Parameters, config: Dict[str, Any], index: int, trained_before: bool) -> Reply:
         trained, examples, metrics = _triple(self._client.fit(list(arrays.values()), config), "fit", "arrays")
         # Copied, because Tensor.numpy() shares memory with a module that the next party may train.
         return Reply([np.array(array) for array in trained], examples, metrics)
@@ -172,8 +172,8 @@ class AppCaller:
         self._index, self._state_before, self._context.state, self._context.node_id = state
         self._is_kept = True
 
-    def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
-        is_late = self._index == 0 and index > 1 and not self._is_kept
+    def train(self, arrays: Parameters, config: Dict[str, Any], index: int, trained_before: bool) -> Reply:
+        has_lost_state = trained_before and self._index == 0 and not self._is_kept
         # A repeated round starts from the state before it. A lower index is a new job.
         if index != self._index:
             self._state_before = self._context.state if index > self._index else self._flwr.RecordDict()
@@ -184,11 +184,15 @@ class AppCaller:
         except BaseException:
             self._context.state = copy.deepcopy(self._state_before)
             raise
-        if is_late and len(self._context.state):
+        if has_lost_state and any(isinstance(record, self._flwr.ArrayRecord) for record in self._context.state.values()):
+            self._index = 0
+            self._context.state = self._flwr.RecordDict()
+            raise ValueError("the arrays that the Flower client had in context.state were lost, as in a restart; start the job again")
+        if has_lost_state and len(self._context.state):
             warn_without_raising(
                 "local-state-missing", "context.state",
-                f"the Flower client first trains in round {index}, so its context.state started empty; if it has trained before, that "
-                "state was lost, because only a local run stores it", usual_with="fraction")
+                f"the Flower client has trained before round {index}, but its context.state started empty, because only a local run "
+                "stores it; if training depends on that state, start the job again")
         return reply
 
     def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:

@@ -182,6 +182,7 @@ class MadeParties(Parties):
     def offer(self, host: LocalHost, folder: Path) -> List[str]:
         make = functools.partial(_make_trainer, self._function, self._count, self._keys)  # an executor's workers get it pickled
         self._maker = host.maker(make, folder, self._function, self._count)
+        JobStates.of(host.first_trainer).stands_for_all = self._count > 1
         address = host.offer_all(_MadeByName(self._maker, self._count))
         return [f"--trainer={address.removeprefix('trainer:')}"]
 

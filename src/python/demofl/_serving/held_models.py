@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import weakref
 from pathlib import Path
 from typing import Any, Callable, Dict, NamedTuple, Optional, Sequence, Set
 
 from .. import safetensors
-from .._hooks import HasChecksums, LoadsCommitted, LoadsResult, model_of, supports
+from .._hooks import ComparesTensors, HasChecksums, LoadsCommitted, LoadsResult, model_of, supports
 from .._vectors import sha256_of
 from .._warnings import warn
 from ..errors import Error
-from ..trainer import Parameters
+from ..trainer import Job, Parameters
 
 
 class _Held(NamedTuple):
@@ -41,6 +42,16 @@ class HeldModel:
         self._start = ""
         self._continued = ""
         self._is_meant = False
+        self._fingerprints: Dict[str, str] = {}  # by run
+
+    def with_frozen_tensors(self, job: Job, trainer: Any) -> Job:
+        """Lets the trainers of a local run compare the tensors that its start file does not cover with those of the first to ask."""
+        if not supports(trainer, ComparesTensors):
+            return job
+        if job.run not in self._fingerprints:
+            with contextlib.suppress(ValueError):  # the trainer refuses such a job itself
+                self._fingerprints.setdefault(job.run, trainer._with_own_tensors(job))
+        return dataclasses.replace(job, frozen_fingerprint=self._fingerprints.get(job.run, job.frozen_fingerprint))
 
     def recognise(self, trainer: Any, start: Path, is_meant: bool) -> None:
         """Notes whether the start file that this trainer wrote is an earlier run's result. Rounding or unfreezing may change its hash."""

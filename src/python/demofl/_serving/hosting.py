@@ -198,6 +198,8 @@ class _HostedService(TrainerService):
         self._overlooks_metrics = self._is_local_run and can_list and job.keys is not None and "metrics" not in job.keys
         # With an executor the parties' calls overlap, although they may share a module.
         with self._module_turn:
+            if self._is_local_run:
+                job = self._held.with_frozen_tensors(job, self._trainer)
             return super()._describe(job, request)
 
     def _origin_of(self, start: str) -> str:

@@ -74,6 +74,10 @@ class JobStates:
         """Whether the current run's start model is known to be the result of a training round, with whichever trainers."""
         self.has_state_of_model = False
         """Whether the trainer's host has given it the state that belongs to the job's model."""
+        self.has_been_offered = False
+        """Whether the trainer has been given to a run or a node, even if no round has selected it."""
+        self.stands_for_all = False
+        """Whether it is the first trainer of ``trainer=``, whose module that function may give to every party."""
         self.file: Optional[StateFile] = None
         """Keeps the state of a trainer that serves only one job, and has no ``keep_state``."""
         self.in_folder: Optional[ResumedParty] = None
@@ -232,6 +236,7 @@ class JobStates:
 
     def offer(self, trainer: Any) -> None:
         """Takes the trainer from its owner. If the owner has changed its state since the last run, jobs begin from the new one."""
+        self.has_been_offered = True
         if self._is_released and not same(self._released, _state_of(trainer, self._offered)):
             self._offered = None
             self._has_offered = False
@@ -282,11 +287,14 @@ class JobStates:
         is_displaced = name in self._runs and self._runs[name].is_displaced
         if state_lifetime(trainer) is Lifetime.RUN and not (is_displaced and client_object(trainer) is not None):
             return self._offered  # an app warns of its lost state itself
+        if is_displaced and self._has_local_tensors:
+            raise JobRefused(
+                f"the job continues after more than {KEPT_RUNS} others, so its local tensors are lost; the analyst can retry the job")
         if is_displaced:
             warn(
                 "local-state-missing", name,
-                f"A job continues after more than {KEPT_RUNS} others, so the trainer's state for it, such as local tensors or a kept "
-                "optimiser, starts from its initial values. For the same result as without the break, the analyst can retry the job.")
+                f"A job continues after more than {KEPT_RUNS} others, so the trainer's state for it, such as a kept optimiser, "
+                "starts from its initial values. For the same result as without the break, the analyst can retry the job.")
             return self._offered
         # A run that has committed nothing has its start as its result.
         others = [run for run in self._runs.values() if run.start != start]

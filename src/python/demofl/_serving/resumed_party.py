@@ -4,21 +4,17 @@ from __future__ import annotations
 
 import pickle
 from pathlib import Path
-from typing import Any, Collection, Dict, NamedTuple, Optional
+from typing import Any, Collection, Dict, Optional
 
 from .._calls import CallKind
 from .._hooks import NotesResume, client_object, state_holder, supports
-from .._user_code.state_file import dumps
+from .._user_code.state_file import NotStored, dumps
 from .._warnings import warn
 from ..trainer import Plan
 from .round_states import RoundStates
-from .stored_attributes import StoredAttributes, pickled_containers
+from .stored_attributes import Lifetimes, StoredAttributes, pickled_containers
 
-
-class _NotStored(NamedTuple):
-    """Takes the place of a state that cannot be pickled. That matters only if the run is resumed with a new trainer."""
-
-    reason: str
+_NotStored = NotStored  # the name in stored pickles
 
 
 class ResumedParty:
@@ -28,6 +24,7 @@ class ResumedParty:
         self._states = RoundStates(stem)
         self._awaits_state = resume
         self._first_containers: Optional[Dict[str, bytes]] = None
+        self._lifetimes = Lifetimes()
 
     def save(self, trainer: Any, changed: Collection[str], plan: Plan) -> None:
         state = trainer.party_state()
@@ -36,10 +33,14 @@ class ResumedParty:
         changed = {*changed, *(name for name, content in containers.items() if content != first.get(name))}
         if state is None and not changed:
             return
+        if state is None:
+            if CallKind.of(plan).trains:
+                self._lifetimes.note(state_holder(trainer), changed)
+            state = StoredAttributes.of(state_holder(trainer), changed)._replace(is_kept=self._lifetimes.is_kept)
         try:
-            pickled = dumps(StoredAttributes.of(state_holder(trainer), changed) if state is None else state)
+            pickled = dumps(state)
         except TypeError as error:
-            pickled = pickle.dumps(_NotStored(str(error.__cause__)))
+            pickled = pickle.dumps(NotStored(str(error.__cause__)))
         self._states.write(plan.index, pickled)
 
     def load(self, trainer: Any, plan: Plan, has_worked: bool) -> None:
@@ -55,18 +56,16 @@ class ResumedParty:
         self._awaits_state = False
 
     def _put(self, state: Any, trainer: Any, has_worked: bool) -> None:
-        if isinstance(state, _NotStored):
+        if isinstance(state, NotStored):
             if not has_worked:
                 raise self._refusal(state.reason)
         elif not isinstance(state, StoredAttributes):
             trainer.load_party_state(state)
         elif state.unstored and not has_worked:
             raise self._refusal(f"'{state.unstored[0]}' cannot be pickled")
-        elif lost := state.put(state_holder(trainer)):
-            warn(
-                "local-state-missing", lost[0],
-                f"The run resumes without the state of '{lost[0]}', because the new trainer has no such object yet. Unless each round "
-                "makes it anew, create it in __init__.")
+        else:
+            for name in state.put(state_holder(trainer)):
+                _check_loss(name, (state.is_kept or {}).get(name.partition(".")[0]))
         if supports(trainer, NotesResume):
             trainer._note_resume()
 
@@ -74,3 +73,14 @@ class ResumedParty:
         return ValueError(
             f"the run cannot be resumed with a new trainer, because its state could not be stored: {reason}. Resume with the run's "
             f"own trainers, or restore the state yourself and delete {self._states.path.with_suffix('.*')}")
+
+
+def _check_loss(name: str, is_kept: Optional[bool]) -> None:
+    """An object that each round makes anew is no loss. After a single round, that is not known."""
+    if is_kept:
+        raise ValueError(f"the run cannot be resumed, because the new trainer has no '{name}' yet to take its state; create it in __init__")
+    if is_kept is None:
+        warn(
+            "local-state-missing", name,
+            f"The run resumes without the state of '{name}', because the new trainer has no such object yet. Unless each round makes it "
+            "anew, create it in __init__.")

@@ -11,7 +11,8 @@ import contextlib
 import io
 import numbers
 import sys
-from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Tuple
+import weakref
+from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Tuple
 
 from .._user_code.state_file import dumps
 from .snapshots import _MAX_DEPTH, _is_of_optimization, _place_of, _restore, _save, _Saved, _trained_parts, is_inner
@@ -28,6 +29,8 @@ class StoredAttributes(NamedTuple):
     state_dicts: Dict[str, List[Any]]
     unstored: Tuple[str, ...] = ()
     """The attributes that cannot be pickled."""
+    is_kept: Optional[Dict[str, bool]] = None
+    """As in :class:`Lifetimes`."""
 
     @staticmethod
     def of(holder: Any, names: Iterable[str]) -> StoredAttributes:
@@ -65,6 +68,24 @@ class StoredAttributes(NamedTuple):
             else:
                 attributes[key] = value
         return sorted(lost)
+
+
+class Lifetimes:
+    """Tells the modules and optimisers that a holder keeps from round to round from those that each round makes anew."""
+
+    def __init__(self) -> None:
+        self._last: Dict[str, List[weakref.ref[Any]]] = {}
+        self.is_kept: Dict[str, bool] = {}
+        """By attribute, once two rounds have shown it."""
+
+    def note(self, holder: Any, names: Iterable[str]) -> None:
+        """Follows a training round."""
+        for name in names:
+            parts = _parts_of(getattr(holder, "__dict__", {}).get(name), 0)
+            if parts and name in self._last:
+                self.is_kept[name] = any(earlier() is part for earlier, part in zip(self._last[name], parts))
+            if parts:
+                self._last[name] = [weakref.ref(part) for part in parts]
 
 
 def pickled_containers(holder: Any) -> Dict[str, bytes]:

@@ -69,6 +69,12 @@ def text_of(tensors: Mapping[str, Weights], quantised: Mapping[str, torch.Tensor
     return json.dumps({"version": _VERSION, **sections}, separators=(",", ":")) if any(sections.values()) else ""
 
 
+def with_section(text: str, section: str, tensors: Mapping[str, Weights]) -> str:
+    """Adds sketches of tensors of any size and type. They could give values away, so the result must not leave the machine."""
+    content = json.loads(text) if text else {"version": _VERSION}
+    return json.dumps({**content, section: _sketches_of(tensors)})
+
+
 def parse(text: str, section: str = "tensors") -> Dict[str, Sketch]:
     """The sketches by tensor name. An unknown format counts as no fingerprint. Raises ValueError if the text is malformed."""
     if not text:

@@ -90,6 +90,11 @@ class LocalState:
         """Within a round or a validation: whether there are local tensors to learn, and no round has trained them."""
         return self._learns and not self._is_trained
 
+    @property
+    def has_trained(self) -> bool:
+        """Whether a round may have changed the state, also in an earlier job or process."""
+        return self._is_trained
+
     def keep(self, path: Optional[str], resume: bool) -> None:
         """Keeps the state in a run's file until it is called with None, unless the owner has named a file."""
         if self.has_own_path or not self._names:
@@ -121,6 +126,10 @@ class LocalState:
     @contextmanager
     def training(self, plan: Plan) -> Iterator[None]:
         """A training round. A repeated index restarts from the state before it. A failed or diverged round is rolled back."""
+        if plan.trained_before and self._learns and self._is_new and not self._has_trained:
+            raise ValueError(
+                "the local tensors of its earlier rounds were lost, as in a restart; start the job again, and give the trainer a "
+                "local_path=, in which they outlive a restart")
         self._load()
         self._replaced = None
         if plan.index == self._index:
@@ -174,12 +183,14 @@ class LocalState:
         finally:
             self._path = path
 
-    def settle(self) -> None:
+    def settle(self, is_own_module: bool = True) -> None:
         """Between two jobs: puts the state into the module. The next round continues from it, whatever its index."""
         self._load()
         self._index = None
         self._save()
-        if self._learns and self._is_trained and self._aside is None:
+        if not is_own_module:
+            _left_trained.pop(self._model, None)
+        elif self._learns and self._is_trained and self._aside is None:
             _left_trained[self._model] = self._checksums()
 
     def export(self) -> Any:
@@ -233,14 +244,14 @@ class LocalState:
                 self._restore(self._aside)
 
     def _warn_of_loss(self, plan: Plan, after: _Snapshot) -> None:
-        """What training changes, and no file gave back, may have been lost. Extra state is saved only where it is a tensor."""
-        if self._owners and not self._has_trained and plan.index > 1:
+        """Integer buffers that training changes, and no file gave back, were lost. Extra state is saved only where it is a tensor."""
+        if self._owners and not self._has_trained and plan.trained_before:
             lost = [name for name in self._telling if self._is_new and not torch.equal(after.tensors[name], self._before.tensors[name])]
             if lost := lost + ModuleState(self._model).objects:
                 warn_without_raising(
                     "local-state-missing", plan.party,
-                    f"{plan.party} first trains in round {plan.index}, so its local tensors {listed(lost)} start from their initial "
-                    "values; if it has trained before, they were lost, which local_path= prevents for tensors", usual_with="fraction")
+                    f"{plan.party} has lost the values that {listed(lost)} had before round {plan.index}; if training depends on them, "
+                    "start the job again. For tensors, local= with a local_path= prevents that")
         self._has_trained = True
 
     def _restore(self, snapshot: _Snapshot) -> None:

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import inspect
-from typing import Any, Callable, Dict, Iterable
+from typing import Any, Callable, Dict, Iterable, Optional
 
 import torch
 
 from .._serving.ignored_keys import FIELDS, read_by
-from .._warnings import warn_if_default, warn_if_set
+from .._warnings import warn_if_set
 from ..trainer import Plan
 
 OptimizerFactory = Callable[[Iterable[torch.nn.Parameter], Plan], torch.optim.Optimizer]
 
 _KEYS = ("lr", "momentum", "weight-decay")
 _SUITED_TO_DEFAULT = (torch.optim.SGD, torch.optim.ASGD, torch.optim.Adagrad)
-_UNUSUAL_FACTOR = 4
 
 
 def factory_of(optimizer: Any, is_scheduled: bool) -> OptimizerFactory:
@@ -25,17 +25,15 @@ def factory_of(optimizer: Any, is_scheduled: bool) -> OptimizerFactory:
     if isinstance(kind, type) and issubclass(kind, torch.optim.Optimizer) and "plan" not in inspect.signature(kind).parameters:
         if is_scheduled and "lr" in given:
             raise ValueError("optimizer= has its own lr, so schedule= would have no effect; leave one of them out")
-        return functools.partial(_of_class, optimizer, kind, given, is_scheduled)  # unlike a closure, it can be pickled
+        return functools.partial(_of_class, optimizer, kind, given)  # unlike a closure, it can be pickled
     if not callable(optimizer) or not _takes_two_arguments(optimizer):
         raise TypeError(
             "optimizer= takes a class such as torch.optim.Adam, a functools.partial of one, or a function of (parameters, plan); "
             "each round makes a new optimiser")
-    return functools.partial(_of_function, optimizer, is_scheduled)
+    return functools.partial(_of_function, optimizer)
 
 
-def _of_class(
-    optimizer: Any, kind: type, given: Dict[str, Any], is_scheduled: bool, parameters: Iterable[torch.nn.Parameter], plan: Plan,
-) -> Any:
+def _of_class(optimizer: Any, kind: type, given: Dict[str, Any], parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
     for key in _KEYS:
         wanted = getattr(plan, FIELDS[key])
         if given.get(key.replace("-", "_"), wanted) != wanted:
@@ -48,29 +46,38 @@ def _of_class(
             "weight-decay-kept", "weight-decay",
             f"A weight-decay of 0 stands for the default, so {kind.__name__} keeps its own {decay}. Leave the key out, and to train "
             f"without decay, pass optimizer=functools.partial({kind.__name__}, weight_decay=0).")
-    if "lr" not in given and not is_scheduled:
-        _warn_of_default_rate(kind, plan)
     return optimizer(parameters, **_settings(kind, given, plan))
 
 
-def _of_function(function: Any, is_scheduled: bool, parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
+def _of_function(function: Any, parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
     with read_by("the function of optimizer=", plan, _KEYS) as tracked:
-        optimizer = function(parameters, tracked)
-    # The same object, because an equal number may be the user's own choice.
-    if getattr(optimizer, "defaults", {}).get("lr") is plan.learning_rate and not is_scheduled:
-        _warn_of_default_rate(type(optimizer), plan)
-    return optimizer
+        return function(parameters, tracked)
 
 
-def _warn_of_default_rate(kind: type, plan: Plan) -> None:
+def default_rate_of(optimizer: Any) -> Optional[float]:
+    """The rate of a class, or of a ``partial`` of one, in a job that sets no ``lr``. None where the job's default applies."""
+    kind = getattr(optimizer, "func", optimizer)
+    if not (isinstance(kind, type) and issubclass(kind, torch.optim.Optimizer)) or issubclass(kind, _SUITED_TO_DEFAULT):
+        return None
     usual = getattr(inspect.signature(kind).parameters.get("lr"), "default", None)
-    if issubclass(kind, _SUITED_TO_DEFAULT) or not isinstance(usual, (int, float)):
-        return
-    if not usual / _UNUSUAL_FACTOR <= plan.learning_rate <= usual * _UNUSUAL_FACTOR:
-        warn_if_default(
-            "default-learning-rate", "lr",
-            f"{kind.__name__} trains with the job's default lr of {plan.learning_rate:g}, which is meant for SGD. Its usual rate is "
-            f"{usual:g}. Set lr in the job.")
+    return usual if isinstance(usual, (int, float)) else None
+
+
+def use_default_rate(optimizer: Any, plan: Plan) -> Plan:
+    """Gives an optimiser its own default rate, if a function has made it with the job's. Returns the plan with the rate that applies."""
+    usual = default_rate_of(type(optimizer))
+    if usual is None:
+        return plan
+    # The same object, because an equal number may be the user's own choice.
+    have_default = [group["lr"] is plan.learning_rate for group in optimizer.param_groups]
+    if not any(have_default):
+        return plan
+    if not all(have_default):
+        kind = type(optimizer).__name__
+        raise ValueError(f"some groups of the {kind} get the job's default lr, which is meant for SGD; set lr in the job")
+    for group in optimizer.param_groups:
+        group["lr"] = usual
+    return dataclasses.replace(plan, learning_rate=usual)
 
 
 def _settings(kind: type, given: Dict[str, Any], plan: Plan) -> Dict[str, float]:

@@ -22,6 +22,8 @@ from .state import ModuleState, checksum, is_continuous, listed, paths_of, plain
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
 
+_OF_PEER = "peer"  # the fingerprint's section that one trainer of a local run adds for the others
+
 
 class Start(NamedTuple):
     """The content of a start file."""
@@ -74,6 +76,14 @@ class Selection:
         text = fingerprint.text_of(frozen, codes)
         return {"frozen_fingerprint": text} if text else {}
 
+    def with_own_tensors(self, text: str, names: Collection[str], has_trained: bool) -> str:
+        """Adds the tensors that a job leaves out to its fingerprint, unless that has frozen weights already."""
+        if fingerprint.parse(text) or fingerprint.parse(text, "quantised"):
+            return text
+        values = self._owners_values()
+        own = {name: values[name] for name in self._constant(names, has_trained)}
+        return fingerprint.with_section(text, _OF_PEER, own) if own else text
+
     def load(self, arrays: Parameters) -> None:
         """Loads a job's model. Tensors that it leaves out get the owner's values back, if an earlier job has overwritten them."""
         self.check_job({name: self.state.whole_shape(name, array) for name, array in arrays.items()})
@@ -98,18 +108,23 @@ class Selection:
         needed = {name for name in self.default() if strict and self.state.owner(name) not in self._frozen}
         self._check(shapes, [name for name in self.absent(shapes) if name in needed], "strict=False allows missing tensors")
 
-    def check_omissions(self, job: Job, names: Collection[str], checks_frozen: bool) -> None:
+    def check_omissions(self, job: Job, names: Collection[str], checks_frozen: bool, has_trained: bool = True) -> None:
         """Raises ValueError if the frozen weights are not those of the job's start file. Warns of what else the job leaves out."""
         sketches = spelling(fingerprint.parse(job.frozen_fingerprint), self.state.model) if checks_frozen else {}
         of_codes = spelling(fingerprint.parse(job.frozen_fingerprint, "quantised"), self.state.model) if checks_frozen else {}
         codes = self._codes(names)
         different = self._different(sketches, names)
         different += [name for name, sketch in of_codes.items() if name in codes and not sketch.matches(codes[name])]
+        of_peer = spelling(fingerprint.parse(job.frozen_fingerprint, _OF_PEER), self.state.model) if checks_frozen else {}
+        compared = [name for name in self._constant(names, has_trained) if name in of_peer] if of_peer else []
+        values = self._owners_values() if compared else {}
+        different += [name for name in compared if not of_peer[name].matches(values[name])]
         if different:
+            origin = "of another party" if of_peer else "that the start file was written with"
             others = f" and {len(different) - 1} more" if len(different) > 1 else ""  # a node quotes only 500 characters
             text = (
-                f"the frozen weights '{different[0]}'{others} differ from those that the start file was written with; load the same base "
-                "model, name them in shared= or local= and write a new start file, or pass check_frozen=False")
+                f"the frozen weights '{different[0]}'{others} differ from those {origin}; load the same base model, "
+                "name them in shared= or local= and write a new start file, or pass check_frozen=False")
             if "epsilon" not in job.averaging_keys:
                 raise ValueError(text)
             # The weights may derive from the owner's data, so neither a refusal nor the run's report may tell of them.
@@ -121,14 +136,15 @@ class Selection:
                 "frozen-weights-unchecked", name,
                 f"frozen weights such as '{name}' are not compared, because the start file's fingerprint is not of the same quantisation; "
                 "quantise the base alike everywhere and write a new start file, or pass check_frozen=False")
-        self.warn_of_omissions(names, of_frozen=checks_frozen and not (sketches or of_codes))
+        self.warn_of_omissions(names, of_frozen=checks_frozen and not (sketches or of_codes), compared=compared)
 
-    def warn_of_omissions(self, names: Collection[str], of_frozen: bool) -> None:
+    def warn_of_omissions(self, names: Collection[str], of_frozen: bool, compared: Collection[str] = ()) -> None:
         """Warns of what a job with these tensors leaves out."""
         state = self.state
         known = set(state.parameters.values())
         hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
-        unchecked = [name for name in self._used(self.absent(names)) if of_frozen and not name.endswith("num_batches_tracked")]
+        left_out = self._constant(names, has_trained=False) if of_frozen else []
+        unchecked = [name for name in left_out if name not in compared and not self._follows_from_shape(name)]
         if unchecked:
             warn_without_raising(
                 "frozen-weights-unchecked", unchecked[0],
@@ -164,6 +180,20 @@ class Selection:
             raise ValueError(
                 f"training changed {listed(changed)}, which the job does not average; "
                 "name them in local=, or in shared= and write a new start file")
+
+    def _constant(self, names: Collection[str], has_trained: bool) -> List[str]:
+        """The tensors that a job leaves out, and that all parties should have alike. Training may change an integer buffer."""
+        absent = [name for name in self._used(self.absent(names)) if not name.endswith("num_batches_tracked")]
+        return [name for name in absent if not has_trained or name in self.state.parameters or is_continuous(self.state.tensors[name])]
+
+    def _follows_from_shape(self, name: str) -> bool:
+        """Whether a buffer counts positions, or depends only on their distance, as a causal or a sliding-window mask does."""
+        tensor = self.state.tensors[name]
+        if name in self.state.parameters or name in self.state.quantised or tensor.dim() == 0:
+            return False
+        if tensor.dim() >= 2 and min(tensor.shape[-2:]) > 1 and torch.equal(tensor[..., 1:, 1:], tensor[..., :-1, :-1]):
+            return True
+        return not is_continuous(tensor) and bool((tensor == torch.arange(tensor.shape[-1], device=tensor.device)).all())
 
     def _owners_values(self) -> Dict[str, fingerprint.Weights]:
         values = {**self.state.tensors, **originals.of(self.state)}

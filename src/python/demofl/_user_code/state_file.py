@@ -8,11 +8,17 @@ import importlib.util
 import os
 import pickle
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._calls import CallKind
 from .._hooks import inherits_state
-from .._warnings import warn_without_raising
+from ..trainer import JobRefused
+
+
+class NotStored(NamedTuple):
+    """Takes the place of a state that cannot be pickled. That matters only once a new trainer needs the state."""
+
+    reason: str
 
 
 class StateFile:
@@ -25,20 +31,23 @@ class StateFile:
         if not self._path.exists():
             return
         written_in, state = pickle.loads(self._path.read_bytes())
-        if written_in == run or inherits_state(trainer, kind):
-            trainer.load_party_state(state)
+        if written_in != run and not inherits_state(trainer, kind):
+            return
+        if isinstance(state, NotStored):
+            raise JobRefused(
+                f"the trainer's party_state() was lost when its process ended, because {state.reason}; return values that can be "
+                "pickled, and train again")
+        trainer.load_party_state(state)
 
     def save(self, trainer: Any, run: str) -> None:
         state = trainer.party_state()
         if state is None:
             return
         try:
-            write_privately(self._path, dumps((run, state)))
+            pickled = dumps((run, state))
         except TypeError as error:
-            warn_without_raising(
-                "local-state-missing", "party_state",
-                f"The trainer's party_state() is lost after a restart and in a later evaluation, because {error.__cause__}. "
-                "Return values that can be pickled.")
+            pickled = pickle.dumps((run, NotStored(str(error.__cause__))))
+        write_privately(self._path, pickled)
 
 
 def dumps(value: Any) -> bytes:

@@ -10,7 +10,7 @@ from parties import patient_jobs  # noqa: F401
 
 def party(examples, percent, fraction):
     def train(parameters, plan):
-        return demofl.Update(parameters, 10, 10.0 * plan.index, 10 * fraction, 10, has_accuracy=True, as_received=True)
+        return demofl.Update({"w": parameters["w"] + 1}, 10, 10.0 * plan.index, 10 * fraction, 10, has_accuracy=True, as_received=True)
 
     def evaluate(parameters, plan):
         return demofl.Evaluation(0.4 * examples, percent * examples, examples, has_accuracy=True)

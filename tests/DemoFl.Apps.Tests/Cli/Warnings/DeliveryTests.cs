@@ -159,7 +159,7 @@ public sealed class DeliveryTests : IDisposable
         job == "study" ? $"{site}.csv" : $"trainer:unix:{CommandContext.Current.PathOf(site)}.sock";
 
     private static Sdk.Party PartyOf(string job, string site) =>
-        job == "study" ? Sdk.Party.FromTable(site, $"{site}.csv") : new Sdk.Party(site, (_, _) => new(1, 1));
+        job == "study" ? Sdk.Party.FromTable(site, $"{site}.csv") : new Sdk.Party(site, (_, _) => new(1, 0));
 
     private static Diagnostic[] ListIn(string json) => DiagnosticJson.ListIn(JsonNode.Parse(json));
 

@@ -12,7 +12,7 @@ SITES = ["north", "east", "south"]
 
 
 def idle_trainer():
-    return FunctionTrainer(lambda weights, plan: demofl.Update(weights, 1, 1.0, 0, 1, held_out=False))
+    return FunctionTrainer(lambda weights, plan: demofl.Update(weights, 1, 0.0, 0, 1, held_out=False))
 
 
 def serve():

@@ -29,7 +29,7 @@ public sealed class PackageTests : FolderTests
 
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         var options = new JoinOptions { Server = args[0], KeysFolder = args[1] };
-        var parties = new[] { "ada", "bob", "cyd" }.Select(name => new Party(name, (_, _) => new RoundSummary(100, 0.5)));
+        var parties = new[] { "ada", "bob", "cyd" }.Select(name => new Party(name, (_, _) => new RoundSummary(100, 0)));
         var results = await Task.WhenAll(parties.Select(party => Federation.JoinAsync(party, options, cancellationToken: stop.Token)));
         Console.WriteLine($"{results.Count(result => result.Model is not null)} parties have the model");
         """;
