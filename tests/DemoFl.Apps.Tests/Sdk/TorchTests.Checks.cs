@@ -39,7 +39,12 @@ public sealed partial class TorchTests
                     new(Names[i], model, _inputs[0], TargetsOf(0), Loss, optimizer: (all, plan) =>
                         optim.Adam(all, own ?? plan.LearningRate)
                     ),
-                new() { Rounds = 1, BatchSize = 100, LearningRate = ofJob }
+                new()
+                {
+                    Rounds = 1,
+                    BatchSize = 100,
+                    LearningRate = ofJob,
+                }
             );
             Assert.Empty(result.Warnings);
             return Math.Round((model.weight - before).abs().max().ToDouble(), 4);

@@ -11,8 +11,7 @@ internal static class ReportLog
     public static string PathOf(string report) => $"{report}.log";
 
     /// <summary>The leading line break ends a line that a crash has torn.</summary>
-    public static void Append(string report, RunReport addition) =>
-        File.AppendAllBytes(PathOf(report), [(byte)'\n', .. addition.ToJson()]);
+    public static void Append(string report, RunReport addition) => File.AppendAllBytes(PathOf(report), [(byte)'\n', .. addition.ToJson()]);
 
     /// <summary>The stored report with the additions of its log; null if neither has anything.</summary>
     public static RunReport? Complete(RunReport? stored, string report)

@@ -5,7 +5,6 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
 using DemoFl.Relay;
-using DemoFl.Rounds;
 using DemoFl.Wire;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using DemoFl.Identity;
-using DemoFl.Rounds;
 
 namespace DemoFl.Relay.Presence;
 

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

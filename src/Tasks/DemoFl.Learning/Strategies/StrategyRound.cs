@@ -1,5 +1,4 @@
 using DemoFl.Protocol;
-using DemoFl.Rounds;
 
 namespace DemoFl.Learning;
 

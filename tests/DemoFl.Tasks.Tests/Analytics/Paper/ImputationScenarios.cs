@@ -102,7 +102,10 @@ internal static class ImputationScenarios
         ["linear, with a patient's value"] = new("y ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: false)),
         ["linear, with clustered visits"] = new("y ~ x + z + cluster(person)", Plain, c => Visits(c, isConstant: false, isBinary: false)),
         ["linear, with an auxiliary column"] = new("y ~ x", [("x", 1)], Auxiliary) { Keys = q => q with { Impute = "z" } },
-        ["linear, with propensity weights"] = new("y ~ b", [("b[T.yes]", 1)], Confounded) { Keys = q => q with { Propensity = "b ~ x + z" } },
+        ["linear, with propensity weights"] = new("y ~ b", [("b[T.yes]", 1)], Confounded)
+        {
+            Keys = q => q with { Propensity = "b ~ x + z" },
+        },
         ["logistic, with a skewed column"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Exp(c.Normal((0.3 * z) - 0.3, 0.7)))),
         ["logistic, with many zeros"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Pow(Math.Max(0, c.Normal(z / 2)), 1.5))),
         ["logistic, with a patient's value"] = new("died ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: true)),
@@ -111,11 +114,17 @@ internal static class ImputationScenarios
         ["Poisson, with person-years"] = OfCounts("poisson", (_, mean) => mean),
         ["quasi-Poisson"] = OfCounts("quasipoisson", (c, mean) => mean * c.Frailty(mean / 1.5)),
         ["negative binomial"] = OfCounts("negative-binomial", (c, mean) => mean * c.Frailty(2)),
-        ["Poisson, with the time to an event"] = OfFamily("poisson", "died ~ x + z + offset(log(time))", Plain, c => Hazard(c, (x, z) => x - (z / 2))),
+        ["Poisson, with the time to an event"] = OfFamily("poisson", "died ~ x + z + offset(log(time))", Plain, c =>
+            Hazard(c, (x, z) => x - (z / 2))
+        ),
         ["Cox, with categories and a site without x"] = new("Surv(time, died) ~ x + b + g + z", OfCategories(), c => Mixed(c, true)),
-        ["Cox, with an interaction"] = new("Surv(time, died) ~ x * z", [.. Plain, ("x:z", 0.5)], c => Flat(c, (x, z) => x + (z * (x - 1) / 2))),
+        ["Cox, with an interaction"] = new("Surv(time, died) ~ x * z", [.. Plain, ("x:z", 0.5)], c =>
+            Flat(c, (x, z) => x + (z * (x - 1) / 2))
+        ),
         ["Cox, with a square"] = new("Surv(time, died) ~ x + I(x^2) + z", [("x", -0.2), ("I(x^2)", 0.5)], c => Flat(c, OfSquare)),
-        ["Cox, with a spline"] = new($"Surv(time, died) ~ {Spline} + z", [($"{Spline}[1]", 1), ($"{Spline}[2]", 2)], c => Hazard(c, OfSpline)),
+        ["Cox, with a spline"] = new($"Surv(time, died) ~ {Spline} + z", [($"{Spline}[1]", 1), ($"{Spline}[2]", 2)], c =>
+            Hazard(c, OfSpline)
+        ),
         ["Cox, with tt()"] = new("Surv(time, died) ~ tt(x) + z", OfPeriods(), Changing) { Keys = q => q with { Periods = "0.5" } },
         ["Cox, with a score and another cause"] = new("Surv(time, died) ~ x + z", [("x", 0.5), ("z", -0.5)], OtherCause),
         ["Cox, with delayed entry"] = new("Surv(w, time, died) ~ x + z", Plain, Delayed),
@@ -169,7 +178,15 @@ internal static class ImputationScenarios
         double effect = (0.8 * x) + (0.8 * b) + ofCategory[g] - (z / 2) - chance.Shift - 0.4;
         var row = Followed(chance, chance.Wait(effect), x, z) with { Y = chance.Normal(effect) };
         double signal = (isSurvival ? row.Died - 0.6 : row.Y / 1.4) - 1;
-        return [row with { X = chance.Site == 0 ? double.NaN : chance.Lost(x, signal), B = chance.Lost(b, signal), G = chance.Lost(g, signal) }];
+        return
+        [
+            row with
+            {
+                X = chance.Site == 0 ? double.NaN : chance.Lost(x, signal),
+                B = chance.Lost(b, signal),
+                G = chance.Lost(g, signal),
+            },
+        ];
     }
 
     /// <summary>A patient's value is missing at all visits, by the first outcome. A visit's is missing by its own.</summary>
@@ -252,7 +269,9 @@ internal static class ImputationScenarios
     private static double OfSpline(double x, double z) => SplineColumns[0]([x]) + (2 * SplineColumns[1]([x]));
 
     private static Func<double[], double>[] SplineColumns =>
-        field ??= [.. new CoxAnalysis(All["Cox, with a spline"].QuestionOf(2)).Formula.Splines.Values.Single().Columns.Select(c => c.Evaluate)];
+        field ??= [
+            .. new CoxAnalysis(All["Cox, with a spline"].QuestionOf(2)).Formula.Splines.Values.Single().Columns.Select(c => c.Evaluate),
+        ];
 
     private static DrawnRow[] Changing(Chance chance)
     {

@@ -158,7 +158,10 @@ public sealed class ImputationTests : InMemoryFolderTests
     [InlineData($"{Cox} | weights=age | {Keys}", "complete cases")]
     [InlineData($"{Cox} + cluster(age) | {Keys}", "complete cases")]
     [InlineData($"regression | formula=died ~ marker + strata(arm) + cluster(age) | {Keys}", "complete cases")]
-    [InlineData($"cox | formula=Surv(days, died) ~ marker | impute=age, entry, visits, arm, gap | where=age > 75 | {Keys}", "too few for a model")]
+    [InlineData(
+        $"cox | formula=Surv(days, died) ~ marker | impute=age, entry, visits, arm, gap | where=age > 75 | {Keys}",
+        "too few for a model"
+    )]
     [InlineData($"{Cox} + is.na(marker) | {Keys}", "name it in complete")]
     [InlineData($"{Cox} | impute=age | level=audited", "impute needs imputations")]
     [InlineData($"{Cox} | imputations=1 | level=audited", "from 2 to 100")]

@@ -119,7 +119,9 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
             double[] whole = [.. line.Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture))];
             double error = result.Column("coefficients", "std. error")[term];
             double distance = (result.Column("coefficients", "coefficient")[term] - whole[0]) / error;
-            output.WriteLine($"Term {term + 1}: {distance:0.00} standard errors from the whole fit, with {error / whole[1]:0.00} of its error.");
+            output.WriteLine(
+                $"Term {term + 1}: {distance:0.00} standard errors from the whole fit, with {error / whole[1]:0.00} of its error."
+            );
             Assert.InRange(distance, -1.5, 1.5);
             Assert.InRange(error / whole[1], 1, 1.8);
         }

@@ -169,7 +169,9 @@ public sealed class StudyMigrationTests : InMemoryFolderTests
     public void Open_APlanOfRelease9_BeginsAgainOnlyIfItHasImputed(int imputing, bool beginsAgain)
     {
         var plain = new StudyQuestion(GlmAnalysis.Name, "{}", IsStrict: false, MinRows: 10);
-        var questions = Enumerable.Range(0, 2).Select(i => PlannedQuestion.Of($"q{i}", [], plain with { Imputations = i == imputing ? 5 : null }));
+        var questions = Enumerable
+            .Range(0, 2)
+            .Select(i => PlannedQuestion.Of($"q{i}", [], plain with { Imputations = i == imputing ? 5 : null }));
         var plan = new PlannedSites(Folder).PlanOf(Plan) with { Questions = [.. questions] };
         var stored = PlanState.Of(plan) with { Revision = 6, Parties = ["a"], Finished = [new([])] };
 

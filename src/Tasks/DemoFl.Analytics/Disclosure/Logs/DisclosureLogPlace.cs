@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Analytics.Studies;
 using DemoFl.Consent;
 using DemoFl.Privacy;
 using DemoFl.Storage;

@@ -25,7 +25,10 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
     private const int Decimals = 5;
 
     /// <summary>By cycle, and then by model. The first has the parameters with which a chain begins.</summary>
-    private readonly List<ModelStep[]> _cycles = [Array.ConvertAll(design.Models, model => ModelStep.FirstOf(model, design.Imputation.Count))];
+    private readonly List<ModelStep[]> _cycles =
+    [
+        Array.ConvertAll(design.Models, model => ModelStep.FirstOf(model, design.Imputation.Count)),
+    ];
 
     /// <summary>The cycles so far.</summary>
     public int Cycles => _cycles.Count - 1;

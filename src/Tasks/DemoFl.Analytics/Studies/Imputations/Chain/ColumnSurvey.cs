@@ -211,7 +211,9 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         double[] values = rows[column.Source.Values];
         if (column.Scale is not { } scale)
         {
-            return Array.ConvertAll(column.Source.Categories, category => (long)rows.CountUnits(row => values[row] == category, study.MinRows));
+            return Array.ConvertAll(column.Source.Categories, category =>
+                (long)rows.CountUnits(row => values[row] == category, study.MinRows)
+            );
         }
 
         var observed = Enumerable.Range(0, rows.Count).Where(row => !double.IsNaN(values[row]));

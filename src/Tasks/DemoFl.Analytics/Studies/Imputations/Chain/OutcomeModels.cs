@@ -24,7 +24,9 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
         var glm = (GlmAnalysis)filled.Analysis;
         var ofStrata = glm.Strata?.Keys.Any() == true ? GroupEffects.Fixed : GroupEffects.None;
         var totals = await OutcomeTotals.OfAsync(filled, glm);
-        var model = new ChainModel(glm.Outcome.Name, features, (own, rows) => new LogisticModel(own, rows, glm.ResponseAt(filled, rows.Filled)))
+        var model = new ChainModel(glm.Outcome.Name, features, (own, rows) =>
+            new LogisticModel(own, rows, glm.ResponseAt(filled, rows.Filled))
+        )
         {
             Groups = hasUnits ? GroupEffects.Random : ofStrata,
         };

@@ -72,7 +72,8 @@ internal sealed class ChainRows
     }
 
     /// <summary>The site's rows with a copy of the current values.</summary>
-    public StudyRows ToRows(StudyRows original) => original.With(_incomplete.ToDictionary(field => field.Key, field => field.Value.ToArray()));
+    public StudyRows ToRows(StudyRows original) =>
+        original.With(_incomplete.ToDictionary(field => field.Key, field => field.Value.ToArray()));
 
     private double[] SavedOf(IncompleteColumn column)
     {
