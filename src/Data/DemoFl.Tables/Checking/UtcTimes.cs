@@ -52,7 +52,8 @@ internal static class UtcTimes
             double[] shifted = [.. row.Select((value, field) => fields.Contains(field) ? value + Shift : value)];
             double before = variable.Evaluate(row);
             double after = variable.Evaluate(shifted);
-            return double.IsNaN(before) != double.IsNaN(after) || Math.Abs(after - before) > Tolerance * Math.Max(1, Math.Abs(before));
+            double allowed = Tolerance * Math.Max(1, Math.Abs(before));
+            return double.IsNaN(before) != double.IsNaN(after) || Math.Abs(after - before) > allowed;
         }
     }
 }

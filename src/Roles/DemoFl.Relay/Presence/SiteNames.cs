@@ -16,10 +16,11 @@ internal sealed class SiteNames(IReadOnlyDictionary<NodeId, string> contacts, Pa
     /// <summary>The node's name, or else its short id.</summary>
     public string Of(NodeId node) => NameOf(node) ?? node.ToString();
 
-    public string? NameOf(NodeId party) =>
-        contacts.GetValueOrDefault(party)
-        ?? stored?.Parties.FirstOrDefault(member => member.Node == party)?.Name
-        ?? Known?.Entries.FirstOrDefault(entry => IdOf(entry) == party)?.Name;
+    public string? NameOf(NodeId party)
+    {
+        string? ofRun = contacts.GetValueOrDefault(party) ?? stored?.Parties.FirstOrDefault(member => member.Node == party)?.Name;
+        return ofRun ?? Known?.Entries.FirstOrDefault(entry => IdOf(entry) == party)?.Name;
+    }
 
     public NodeId? IdOf(string name)
     {

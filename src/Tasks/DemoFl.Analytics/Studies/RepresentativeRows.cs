@@ -63,7 +63,8 @@ internal sealed class RepresentativeRows(Analysis analysis)
                 return null;
             }
 
-            rows = [.. rows.SelectMany(_ => values.Append(double.NaN), (row, value) => SyntheticRows.With(row, field, value))];
+            var withBlank = values.Append(double.NaN);
+            rows = [.. rows.SelectMany(_ => withBlank, (row, value) => SyntheticRows.With(row, field, value))];
         }
 
         return rows;

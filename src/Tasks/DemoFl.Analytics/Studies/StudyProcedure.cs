@@ -101,12 +101,13 @@ internal static class StudyProcedure
         }
 
         string[] ofCensoring = question.Censoring is { } censoring ? [$"Rows with {censoring} were taken as censored"] : [];
+        var sentences = ofCensoring.Select(text => $"{text}.");
         return result with
         {
             Methods = [.. result.Methods, .. ofCensoring],
             Tables = [.. result.Tables.Select(table => WithProvenance(table, study))],
             Diagnostics = [.. study.Diagnostics.WithoutRepeats()],
-            Notes = [.. study.Weighting?.Notes ?? [], .. result.Notes, .. ofCensoring.Select(text => $"{text}."), NoteOnRows(study)],
+            Notes = [.. study.Weighting?.Notes ?? [], .. result.Notes, .. sentences, NoteOnRows(study)],
         };
     }
 

@@ -71,9 +71,12 @@ internal static class BinningRounds
             return (sum[layout.Weighted], sum[layout.Weighted + 1]);
         }
 
-        return progress.Task.Objective.IsRegression
-            ? (sum[0], sum[layout.Target] / (double)(1L << progress.Units!.Bits))
-            : (sum[0], sum[layout.Target + 1]);
+        if (progress.Task.Objective.IsRegression)
+        {
+            return (sum[0], sum[layout.Target] / (double)(1L << progress.Units!.Bits));
+        }
+
+        return (sum[0], sum[layout.Target + 1]);
     }
 
     private static double Base(TreeProgress progress, (double Weight, double Target) totals, long rows)

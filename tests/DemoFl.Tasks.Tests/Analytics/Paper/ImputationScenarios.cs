@@ -256,7 +256,7 @@ internal static class ImputationScenarios
         return Lacking(chance, Followed(chance, chance.Wait(effectOf(x, z) - 0.5), x, z));
     }
 
-    /// <summary>With a normal x, one row's hazard would now and then dominate its site, and the rule on that would refuse the fit.</summary>
+    /// <summary>With a normal x, one row's hazard would now and then dominate its site, and the fit would be refused.</summary>
     private static DrawnRow[] Flat(Chance chance, Func<double, double, double> effectOf)
     {
         var (score, z) = Covariates(chance);

@@ -102,7 +102,7 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         Assert.Contains("have not converged", replay.Refusal, StringComparison.Ordinal);
     }
 
-    /// <summary>Values are deleted from a real table, so its whole fit is the truth. The count of nodes is skewed, and often zero.</summary>
+    /// <summary>Values are deleted from a real table, so its whole fit is the truth. The nodes are skewed, and often zero.</summary>
     [RPackagesFact("survival")]
     public async Task Impute_ARealTableWithDeletedValues_FindsTheFitOfTheWholeTable()
     {

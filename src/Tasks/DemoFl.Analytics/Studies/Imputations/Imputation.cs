@@ -52,7 +52,8 @@ internal sealed class Imputation
 
         // A column that only a term of several columns reads, such as the height in a body mass index, predicts by itself too.
         var alone = columns.Where(column => !Array.Exists(covariates, variable => variable.Fields.SetEquals(column.Fields)));
-        RowExpression?[] design = [.. model.Formula.Offsets, .. model.RowFactors, .. model.Strata?.Factors ?? [], model.Survival?.Start];
+        var strata = model.Strata?.Factors ?? [];
+        RowExpression?[] design = [.. model.Formula.Offsets, .. model.RowFactors, .. strata, model.Survival?.Start];
         var predictors = own.Concat(Auxiliary).Concat(alone).Concat(design.OfType<RowExpression>());
         Predictors = [.. predictors.DistinctBy(KeyOf).OrderBy(KeyOf, StringComparer.Ordinal)];
     }

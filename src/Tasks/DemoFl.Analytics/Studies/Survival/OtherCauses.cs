@@ -90,7 +90,8 @@ internal sealed class OtherCauses
         int[] numbers = [.. causes.Fields.Where(field => causes._schema.Fields[field].IsNumeric)];
         foreach (int field in numbers)
         {
-            double[] codes = [.. table[field].Where(value => !double.IsNaN(value)).Distinct().Take(MaxCodes + 1).Order()];
+            var known = table[field].Where(value => !double.IsNaN(value));
+            double[] codes = [.. known.Distinct().Take(MaxCodes + 1).Order()];
             if (codes.Length is > 0 and <= MaxCodes && Array.TrueForAll(codes, double.IsInteger))
             {
                 values[field] = codes;
@@ -119,7 +120,9 @@ internal sealed class OtherCauses
     private Dictionary<int, double[]> Categories()
     {
         var categorical = Fields.Where(field => _schema.Fields[field].HasLevels);
-        return categorical.ToDictionary(field => field, field => _schema.Fields[field].Levels.Select((_, i) => (double)i).ToArray());
+        return categorical.ToDictionary(field => field, IndicesOf);
+
+        double[] IndicesOf(int field) => [.. _schema.Fields[field].Levels.Select((_, i) => (double)i)];
     }
 
     /// <summary>The values that rule out the event, and whose meaning neither the question nor their words give.</summary>
@@ -137,7 +140,7 @@ internal sealed class OtherCauses
         Outcome[] censored = [.. all.Where(outcome => RowsWith(outcome).Any(PassesFilter) && !RowsWith(outcome).Any(IsDeclared))];
 
         // With %in%, the blanks may be the censored rows.
-        bool areBlanksCensored = values.Keys.Any(field => RowsWith(new(field, double.NaN)).All(row => _outcome.Event.Evaluate(row) == 0));
+        bool areBlanksCensored = values.Keys.Any(IsBlankCensored);
         if (censored is [var only] && _censoring is [] && !areBlanksCensored)
         {
             // Some value has to stand for the rows that are still at risk.
@@ -145,6 +148,8 @@ internal sealed class OtherCauses
         }
 
         return Array.FindAll(censored, outcome => !NamesNoEvent(outcome));
+
+        bool IsBlankCensored(int field) => RowsWith(new(field, double.NaN)).All(row => _outcome.Event.Evaluate(row) == 0);
 
         IEnumerable<double[]> RowsWith(Outcome outcome) => rows.Select(row => SyntheticRows.With(row, outcome.Field, outcome.Value));
     }
@@ -154,8 +159,10 @@ internal sealed class OtherCauses
     {
         double[] extremes = [double.MinValue, double.MaxValue];
         double[][] rows = SyntheticRows.Of(_schema, _outcome.Event.Fields);
-        var others = rows.SelectMany(row => extremes.Append(row[field] + 0.5), (row, value) => SyntheticRows.With(row, field, value));
+        var others = rows.SelectMany(OtherValues, (row, value) => SyntheticRows.With(row, field, value));
         return !others.Any(IsEvent);
+
+        IEnumerable<double> OtherValues(double[] row) => extremes.Append(row[field] + 0.5);
     }
 
     private NoAnswerException RefusalOfCodes(int field)

@@ -52,7 +52,8 @@ internal static class OwnTime
     private static int[] ExitFieldsOf(TableSchema schema, SurvivalOutcome outcome)
     {
         double[][] rows = SyntheticRows.Of(schema, outcome.Time.Fields.Union(outcome.Start?.Fields ?? []));
-        return [.. outcome.Time.Fields.Where(field => !schema.Fields[field].HasLevels && rows.Any(row => GrowsWith(field, row)))];
+        var numbers = outcome.Time.Fields.Where(field => !schema.Fields[field].HasLevels);
+        return [.. numbers.Where(field => rows.Any(row => GrowsWith(field, row)))];
 
         bool GrowsWith(int field, double[] row) =>
             Increases.Any(increase => LengthOf(SyntheticRows.With(row, field, row[field] + increase)) > LengthOf(row) + Tolerance);

@@ -131,13 +131,15 @@ internal sealed record ChainDesign(Imputation Imputation, ColumnSurvey Survey, I
         var design = await analysis.CheckedDesignAsync(filled);
         RowExpression[] ofOutcome = [.. design.Columns.Skip(design.HasIntercept ? 1 : 0), .. predictors[^1]];
         RowExpression[] all = [.. predictors.SelectMany(own => own).Concat(ofOutcome).DistinctBy(column => column.Key)];
-        double[] sums = await filled.Sums.SumAsync(2 * all.Length, rows => [.. all.SelectMany(column => MomentsOf(rows, column))]);
+        double[] sums = await filled.Sums.SumAsync(2 * all.Length, MomentsAt);
         var features = all.Zip(sums.Chunk(2), FeatureOf)
             .Where(feature => feature.Deviation > 0)
             .ToDictionary(feature => feature.Values.Key);
         var outcome = await OutcomeModels.OfAsync(filled, design, FeaturesOf(ofOutcome), HasUnits);
         var ofColumns = Columns.Zip(predictors, (column, own) => ModelOf(column, FeaturesOf(own.Except(outcome.Responses))));
         return [.. ofColumns, .. outcome.Models];
+
+        double[] MomentsAt(StudyRows rows) => [.. all.SelectMany(column => MomentsOf(rows, column))];
 
         ChainFeature[] FeaturesOf(IEnumerable<RowExpression> columns) =>
             [.. columns.Select(column => features.GetValueOrDefault(column.Key)).OfType<ChainFeature>().Distinct()];

@@ -38,7 +38,7 @@ internal sealed record ChainModel(string Name, ChainFeature[] Features, Func<Cha
     /// <summary>The precision of a weak normal prior on an indicator's coefficient, which keeps it finite if a cell is empty.</summary>
     private const double PriorOfIndicator = 0.1;
 
-    /// <summary>That of all others. It only decides between columns that determine each other, so even a cubic term is not shrunk.</summary>
+    /// <summary>That of all others. It only decides between columns that determine each other, and shrinks no cubic term.</summary>
     private const double FaintPrior = 1e-5;
 
     /// <summary>Null for the outcome.</summary>
@@ -88,7 +88,7 @@ internal sealed record ChainModel(string Name, ChainFeature[] Features, Func<Cha
         }
     }
 
-    /// <summary>Beside an interaction with a number, an indicator's coefficient is the effect at 0, which may be far from any row.</summary>
+    /// <summary>Beside an interaction with a number, an indicator's coefficient is the effect at 0, perhaps far from any row.</summary>
     private double PriorOf(ChainFeature feature)
     {
         var related = Features.Where(other => other.Values.Fields.Overlaps(feature.Values.Fields));

@@ -12,7 +12,7 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
 {
     public const int MaxCycles = 120;
 
-    /// <summary>The first cycles fit a column's model only to the rows that have it, which is a better start than any filled value.</summary>
+    /// <summary>The first cycles fit a column's model only to the rows that have it, a better start than any filled value.</summary>
     public const int WarmUp = 3;
 
     /// <summary>The calm cycles for each unit of <see cref="ModelStep.Memory"/>, after which 2 % of an earlier state remains.</summary>
@@ -169,15 +169,19 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
     private double MemoryOf(int model, ModelDraw[] latest)
     {
         var steps = _cycles.Skip(Cycles / 2).Select(cycle => cycle[model]);
-        ModelDraw[][] recent = [.. steps.Select(step => Enumerable.Range(0, Count).Select(step.DrawOf).ToArray()), latest];
+        ModelDraw[][] recent = [.. steps.Select(DrawsOf), latest];
         bool isOfAnalysis = model == design.Models.Length - 1;
         var slopes = Enumerable.Range(1, isOfAnalysis ? design.Models[model].Features.Length : 0);
         return slopes.Select(slope => Of(draw => draw.Mode[slope])).Append(Of(draw => draw.GroupVariance)).Max();
 
+        ModelDraw[] DrawsOf(ModelStep step) => [.. Enumerable.Range(0, Count).Select(step.DrawOf)];
+
+        static IEnumerable<double> Changes(double[] before, double[] after) => after.Zip(before, (a, b) => a - b);
+
         double Of(Converter<ModelDraw, double> parameter)
         {
             double[][] estimates = Array.ConvertAll(recent, draws => Array.ConvertAll(draws, parameter));
-            var changes = estimates.Zip(estimates.Skip(1), (before, after) => after.Zip(before, (a, b) => a - b));
+            var changes = estimates.Zip(estimates.Skip(1), Changes);
             double between = estimates.Skip(1).Average(own => own.Variance());
             return 2 * between / (changes.Average(own => own.Variance()) + Math.Pow(10, -2 * Decimals));
         }

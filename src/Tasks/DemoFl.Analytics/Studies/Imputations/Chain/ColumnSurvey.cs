@@ -41,7 +41,8 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
             return rows.Prepared("persons", [], () => RowGroups.By(Array.ConvertAll(persons.PersonOf, person => (double)person)));
         }
 
-        return study.Analysis.Unit is { } unit ? rows.Prepared("units", [rows[unit]], () => RowGroups.By(rows[unit])) : null;
+        double[]? ids = study.Analysis.Unit is { } unit ? rows[unit] : null;
+        return ids is null ? null : rows.Prepared("units", [ids], () => RowGroups.By(ids));
     }
 
     /// <summary>
@@ -140,8 +141,11 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
             return [counts[0], counts[1], isInteger ? 1 : 0, isOfUnits ? 1 : 0];
         }
 
-        static Counted CountedOf(ImputableColumn column, double[] own) =>
-            new(new IncompleteColumn(column, (long)own[0], (int)own[1], IsOfUnits: own[3] == 1), IsInteger: own[2] == 1);
+        static Counted CountedOf(ImputableColumn source, double[] own)
+        {
+            var column = new IncompleteColumn(source, (long)own[0], (int)own[1], IsOfUnits: own[3] == 1);
+            return new Counted(column, IsInteger: own[2] == 1);
+        }
     }
 
     /// <summary>A site's values, whether it has any, its fractions, its units with several values, and those with different ones.</summary>
@@ -173,9 +177,11 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
     {
         const int Knots = NumberScale.MaxSegments - 1;
         var numbers = Array.FindAll(columns, found => found.Column.Source.Categories is []);
-        double[] sums = await study.Sums.SumAsync(Knots * numbers.Length, rows => [.. numbers.SelectMany(found => Weighted(found, rows))]);
+        double[] sums = await study.Sums.SumAsync(Knots * numbers.Length, QuantilesAt);
         var categories = columns.Except(numbers).Select(found => found.Column);
         return [.. categories, .. numbers.Zip(sums.Chunk(Knots), WithScale)];
+
+        double[] QuantilesAt(StudyRows rows) => [.. numbers.SelectMany(found => Weighted(found, rows))];
 
         static IEnumerable<double> Weighted(Counted found, StudyRows rows)
         {
@@ -205,7 +211,7 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         return [.. columns.Zip(Parts.Of(verdicts, cells), WithCells)];
     }
 
-    /// <summary>A person counts in each of their categories, but in only one segment, because the counts of segments are added up.</summary>
+    /// <summary>A person counts in each of their categories, but in only one segment, because those counts are added up.</summary>
     private long[] CellsOf(IncompleteColumn column, StudyRows rows)
     {
         double[] values = rows[column.Source.Values];

@@ -21,8 +21,11 @@ internal sealed record ModelDraw(double[] Drawn, double[] Mode, double GroupVari
 
     public static int LengthOf(ChainModel model) => Figures + (HasMode(model) ? 2 * model.Width : model.Width);
 
-    public static ModelDraw In(ReadOnlySpan<double> stored, int width) =>
-        new([.. stored.Slice(Figures, width)], [.. stored[^width..]], stored[0], new Overdispersion(stored[1], stored[2]));
+    public static ModelDraw In(ReadOnlySpan<double> stored, int width)
+    {
+        var dispersion = new Overdispersion(stored[1], stored[2]);
+        return new([.. stored.Slice(Figures, width)], [.. stored[^width..]], stored[0], dispersion);
+    }
 
     public double[] ToStored(ChainModel model) =>
         [GroupVariance, Dispersion.Linear, Dispersion.Quadratic, .. Drawn, .. HasMode(model) ? Mode : []];

@@ -67,11 +67,7 @@ internal sealed record NumberScale(Func<double, double> Transform, Func<double, 
     }
 
     /// <summary>The scale with only some of its knots, by their indices in <see cref="Edges"/>.</summary>
-    public NumberScale WithKnots(int[] kept) =>
-        this with
-        {
-            Edges = kept is [] ? [Edges[0], Edges[^1]] : [Edges[0], .. ColumnMath.Gather(Edges, kept), Edges[^1]],
-        };
+    public NumberScale WithKnots(int[] kept) => this with { Edges = [Edges[0], .. ColumnMath.Gather(Edges, kept), Edges[^1]] };
 
     public int SegmentOf(double position) => SegmentIn(Edges, position);
 

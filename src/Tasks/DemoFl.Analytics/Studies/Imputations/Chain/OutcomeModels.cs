@@ -97,9 +97,13 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
             {
                 Redact = sums => [.. sums[..^1], Math.Sign(sums[^1])],
             };
-            return await filled.Sums.AskAsync(round) is [var trials, var events, var offsets, var exposure, var squares, var repeats]
-                ? new OutcomeTotals(trials, events, offsets, exposure, squares, IsBinary: repeats == 0)
-                : throw StudyState.Invalid();
+            double[] sums = await filled.Sums.AskAsync(round);
+            if (sums is not [var trials, var events, var offsets, var exposure, var squares, var repeats])
+            {
+                throw StudyState.Invalid();
+            }
+
+            return new OutcomeTotals(trials, events, offsets, exposure, squares, IsBinary: repeats == 0);
         }
 
         private static double[] SumsOf(GlmResponse response, GlmVariant variant)

@@ -4,7 +4,7 @@ using MathNet.Numerics.Distributions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// A negative binomial distribution whose variance is m (1 + Linear + Quadratic m) for a mean m (Lindén and Mäntyniemi, Ecology 92, 2011).
+/// A negative binomial distribution whose variance is m (1 + Linear + Quadratic m) for a mean m (Lindén and Mäntyniemi, 2011).
 /// It includes the variances of the families quasipoisson and negative-binomial. A variance below the mean has Efron's double Poisson
 /// distribution (JASA 81, 1986). Otherwise the estimate for Poisson counts could err only upwards, which would weaken every effect.
 /// </summary>
@@ -26,8 +26,10 @@ internal readonly record struct Overdispersion(double Linear, double Quadratic)
     {
         double slope = sums[3] / sums[2];
         double spread = Math.Max(sums[4] - (slope * sums[3]), 1e-9 * sums[4]);
-        double quadratic = Math.Max(0, Normal.Sample(random, (sums[1] - (slope * sums[0])) / spread, Math.Sqrt(2 / spread)));
-        double linear = Normal.Sample(random, (sums[0] / sums[2]) - (slope * quadratic), Math.Sqrt(2 / sums[2]));
+        double ofQuadratic = (sums[1] - (slope * sums[0])) / spread;
+        double quadratic = Math.Max(0, Normal.Sample(random, ofQuadratic, Math.Sqrt(2 / spread)));
+        double ofLinear = (sums[0] / sums[2]) - (slope * quadratic);
+        double linear = Normal.Sample(random, ofLinear, Math.Sqrt(2 / sums[2]));
         return linear >= LeastLinear ? new(linear, quadratic) : new(0, Math.Max(0, sums[1] / sums[4]));
     }
 

@@ -15,7 +15,7 @@ internal sealed class ChainRows
         Filled = design.FilledAt(rows);
         Filled.Cancellation = rows.Cancellation;
         Ones = [.. Enumerable.Repeat(1.0, rows.Count)];
-        Units = design.HasUnits ? design.Survey.UnitsAt(rows) ?? RowGroups.By([.. Ones.Select((_, row) => (double)row)]) : null;
+        Units = design.HasUnits ? design.Survey.UnitsAt(rows) ?? SingleRows(rows.Count) : null;
         Groups = Units ?? design.Imputation.Model.Strata?.Of(rows);
         _incomplete = design.Columns.ToDictionary(column => column.Source.Field, column => Filled.ValuesOf(column.Source.Field).ToArray());
         _gaps = design.Columns.ToDictionary(column => column, column => FirstValues.GapsOf(rows, column, design));
@@ -74,6 +74,8 @@ internal sealed class ChainRows
     /// <summary>The site's rows with a copy of the current values.</summary>
     public StudyRows ToRows(StudyRows original) =>
         original.With(_incomplete.ToDictionary(field => field.Key, field => field.Value.ToArray()));
+
+    private static RowGroups SingleRows(int count) => RowGroups.By([.. Enumerable.Range(0, count).Select(row => (double)row)]);
 
     private double[] SavedOf(IncompleteColumn column)
     {

@@ -25,7 +25,8 @@ internal static class FirstValues
         foreach (var column in design.Columns)
         {
             var reading = readers.Where(reader => reader.Variable.Fields.Contains(column.Source.Field));
-            MakeDefined(fields[column.Source.Field], GapsOf(rows, column, design), column.Typical, [.. reading.Select(r => r.ValueAt)]);
+            Func<int, double>[] own = [.. reading.Select(reader => reader.ValueAt)];
+            MakeDefined(fields[column.Source.Field], GapsOf(rows, column, design), column.Typical, own);
         }
 
         foreach (var (variable, valueAt) in readers)

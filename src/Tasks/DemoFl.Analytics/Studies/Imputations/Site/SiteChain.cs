@@ -38,7 +38,8 @@ internal sealed class SiteChain
         _original = rows;
         _rows = new ChainRows(rows, design, RandomOf(rows, design));
         _models = Array.ConvertAll(design.Models, model => model.AtSite(model, _rows));
-        _samplers = [.. _models.OfType<IColumnModel>().Take(design.Columns.Length).Select(own => new ColumnSampler(_rows, own, _models))];
+        var ofColumns = _models.Take(design.Columns.Length).Cast<IColumnModel>();
+        _samplers = [.. ofColumns.Select(own => new ColumnSampler(_rows, own, _models))];
         _values = [.. Enumerable.Repeat(_rows.Save(), imputations)];
         _sums = Array.ConvertAll(_models, _ => new ChainSums[imputations]);
         _advanced = imputations;
