@@ -225,6 +225,9 @@ class PyTorchTrainer:
                 return scaling.measure(parameters, self._loop.features(self._dataset, plan), plan)
         if self._job_has_default_rate and self._default_rate is not None:
             plan = dataclasses.replace(plan, learning_rate=self._default_rate)
+        elif self._job_has_default_rate and self._steps.schedule is not None:
+            # The schedule starts from the optimiser's own rate, and only a call shows which optimiser a function makes.
+            plan = use_default_rate(self._optimizer(self.model.parameters(), plan), plan)
         plan = self._steps.scheduled(plan)
         with self._modes.training(), self._local.training(plan), self._dataset.seeded(plan):
             selection, own = self._load(parameters)

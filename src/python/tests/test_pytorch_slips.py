@@ -120,6 +120,8 @@ def test_weighted_loss_inside_the_module_is_that_of_one_batch():
     ((), {"optimizer": functools.partial(Adam, eps=0.1)}, functools.partial(Adam, eps=0.1)),
     ((), {"optimizer": Adam, "schedule": lambda given: given.learning_rate / 2}, functools.partial(Adam, lr=0.0005)),
     ((), {"optimizer": lambda weights, given: torch.optim.RMSprop(weights, given.learning_rate)}, torch.optim.RMSprop),
+    ((), {"optimizer": lambda weights, given: Adam(weights, given.learning_rate), "schedule": lambda given: given.learning_rate / 2},
+     functools.partial(Adam, lr=0.0005)),
     ((), {"optimizer": lambda weights, given: Adam(weights, 0.2)}, functools.partial(Adam, lr=0.2)),
     ((), {"optimizer": torch.optim.SGD}, functools.partial(torch.optim.SGD, lr=0.05)),
     (("lr",), {"optimizer": Adam}, functools.partial(Adam, lr=0.05))])

@@ -97,13 +97,11 @@ public sealed class LikeWithLikeTests
     }
 
     [Fact]
-    public async Task Run_ASiteTrainsButCannotValidate_IsDroppedOnlyFromTheEvaluation()
+    public async Task Run_ASiteTrainsButCannotValidate_IsOnlyLeftOutOfTheEvaluation()
     {
         var report = await RunAsync(4, site => new Site(0) { HasValidationData = site < 3 }, "on-party-lost=continue");
 
-        string warning = Assert.Single(report.Warnings);
-        Assert.Contains($"dropped from round {Rounds}:", warning, StringComparison.Ordinal);
-        Assert.Contains("misses only the evaluation", warning, StringComparison.Ordinal);
+        Assert.Equal(["validation-data-missing"], WarningsOf(report));
     }
 
     [Theory]

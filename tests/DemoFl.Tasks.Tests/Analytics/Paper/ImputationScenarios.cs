@@ -6,6 +6,9 @@ namespace DemoFl.Analytics.Tests.Paper;
 /// <summary>A row of a drawn study, whose fields are those of <see cref="ImputationScenario.Schema"/>.</summary>
 internal sealed record DrawnRow(double X, double Z, double Y)
 {
+    /// <summary>The index of <see cref="Died"/> in <see cref="Values"/>.</summary>
+    public const int DiedField = 6;
+
     public double B { get; init; }
 
     public double G { get; init; }
@@ -98,6 +101,7 @@ internal static class ImputationScenarios
     {
         ["linear, with an interaction and a square"] = new("y ~ b * x + I(x^2)", [("x", 0.5), ("I(x^2)", 0.5), ("b[T.yes]:x", 1)], Curved),
         ["linear, with categories and a site without x"] = new("y ~ x + b + g + z + strata(site)", OfCategories(), c => Mixed(c, false)),
+        ["linear, with a skewed outcome"] = new("y ~ b", [("b[T.yes]", 3)], Costs) { Keys = question => question with { Robust = true } },
         ["linear, with 1 / x"] = new("y ~ I(1 / x)", [("I(1 / x)", 1.5)], Reciprocal),
         ["linear, with a patient's value"] = new("y ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: false)),
         ["linear, with clustered visits"] = new("y ~ x + z + cluster(person)", Plain, c => Visits(c, isConstant: false, isBinary: false)),
@@ -107,6 +111,7 @@ internal static class ImputationScenarios
             Keys = q => q with { Propensity = "b ~ x + z" },
         },
         ["logistic, with a skewed column"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Exp(c.Normal((0.3 * z) - 0.3, 0.7)))),
+        ["logistic, with two close columns"] = new("died ~ x + z", [("x", 1.5), ("z", -0.5)], Panel) { Keys = q => q with { Impute = "w" } },
         ["logistic, with many zeros"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Pow(Math.Max(0, c.Normal(z / 2)), 1.5))),
         ["logistic, with a patient's value"] = new("died ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: true)),
         ["binomial, with trials"] = OfFamily("binomial", "cbind(y, w - y) ~ x + z", Plain, Trials),
@@ -160,6 +165,23 @@ internal static class ImputationScenarios
         double x = chance.Normal();
         double y = chance.Normal(((x + (x * x)) / 2) + (b * x));
         return [new(chance.Lost(x, (y - 0.5) / 1.8), 0, y) { B = b }];
+    }
+
+    /// <summary>The residuals are skewed, and larger where the mean is. Values are missing completely at random.</summary>
+    private static DrawnRow[] Costs(Chance chance)
+    {
+        double b = chance.Risk(0.5);
+        double y = (2 + (3 * b)) * chance.Frailty(1);
+        return [new(0, chance.Normal(), y) { B = chance.Lost(b, signal: 0) }];
+    }
+
+    /// <summary>Two measurements of one panel correlate at 0.95, and are missing together.</summary>
+    private static DrawnRow[] Panel(Chance chance)
+    {
+        var (x, z) = Covariates(chance);
+        double died = chance.Odds((1.5 * x) - (z / 2));
+        double known = chance.Lost(x, (1.5 * died) - 0.8);
+        return [new(known, z, 0) { Died = died, W = known + chance.Normal(0, 0.33) }];
     }
 
     private static DrawnRow[] Reciprocal(Chance chance)

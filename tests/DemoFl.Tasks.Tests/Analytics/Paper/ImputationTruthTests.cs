@@ -88,6 +88,67 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         Assert.Equal(EstimateOf(Run(plain, 2, seed: 1, rows: 600), "x"), EstimateOf(Run(listing, 2, seed: 1, rows: 600), "x"));
     }
 
+    /// <summary>Hardly any person has two different values, because hardly any is ever exposed.</summary>
+    [Fact]
+    public void Impute_ARareExposureAtSingleVisits_IsNotTakenForAPersonsValue()
+    {
+        var scenario = new ImputationScenario("y ~ b + (1 | person)", [], chance =>
+        {
+            double own = chance.Normal();
+            double[] exposures = [.. Enumerable.Range(0, 4).Select(_ => chance.Risk(0.012))];
+            return [.. exposures.Select(b => new DrawnRow(0, 0, chance.Normal(own + (3 * b))) { B = chance.Lost(b, signal: 0) })];
+        });
+
+        var estimate = EstimateOf(Run(scenario, imputations: 3, seed: 1, rows: 12_000), "b[T.yes]");
+
+        Assert.InRange(estimate.Value, 3 - (3 * estimate.Error), 3 + (3 * estimate.Error));
+    }
+
+    [Fact]
+    public void Impute_AnInteractionBesideSkewedResiduals_IsRefused()
+    {
+        var scenario = ImputationScenarios.All["linear, with a skewed outcome"] with { Formula = "y ~ b * z" };
+
+        Assert.Contains("transform the outcome", RefusalOf(scenario, rows: 1_500), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Impute_AValueAtOneVisitOfEachPerson_IsRefused()
+    {
+        var scenario = new ImputationScenario("y ~ x + cluster(person)", [], chance =>
+            [new(chance.Normal(), 0, chance.Normal()), new(double.NaN, 0, chance.Normal())]
+        );
+
+        Assert.Contains("whether it changes", RefusalOf(scenario, rows: 600), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Impute_ANumberThatIsNearlyAlwaysZero_IsRefused()
+    {
+        var scenario = new ImputationScenario("y ~ x", [], chance => [new(chance.Lost(chance.Risk(0.002), signal: 0), 0, chance.Normal())]);
+
+        Assert.Contains("values are equal", RefusalOf(scenario, rows: 18_000), StringComparison.Ordinal);
+    }
+
+    /// <summary>The stored coefficients of a model of censoring would be that person's covariates.</summary>
+    [Fact]
+    public void Impute_WithOneCensoredPerson_StoresNoModelOfCensoring()
+    {
+        var scenario = new ImputationScenario("Surv(time, died) ~ x + z", [], chance =>
+            [new(chance.Lost(chance.Normal(), signal: 0), chance.Normal(), 0) { Time = chance.Wait(0), Died = 1 }]
+        );
+
+        Assert.Equal(LongestSumWith(censored: 0), LongestSumWith(censored: 1));
+        Assert.True(LongestSumWith(censored: 20) > LongestSumWith(censored: 1));
+
+        int LongestSumWith(int censored)
+        {
+            double[][][] sites = scenario.SitesOf(seed: 1, rows: 300);
+            Array.ForEach(sites[0][..censored], row => row[DrawnRow.DiedField] = 0);
+            return StudyEngine.Run(scenario.QuestionOf(imputations: 2), sites).State.Sums.Max(sum => sum.Length);
+        }
+    }
+
     [Fact]
     public void Impute_AColumnThatHardlyAnyRowHas_IsRefusedForNotConverging()
     {
@@ -97,9 +158,7 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
             return [new(chance.Lost(x, signal: 5.2), 0, 0) { Died = chance.Odds(x / 2) }];
         });
 
-        var replay = StudyEngine.Run(scenario.QuestionOf(imputations: 3), scenario.SitesOf(seed: 1, rows: 6_000));
-
-        Assert.Contains("have not converged", replay.Refusal, StringComparison.Ordinal);
+        Assert.Contains("have not converged", RefusalOf(scenario, rows: 6_000), StringComparison.Ordinal);
     }
 
     /// <summary>Values are deleted from a real table, so its whole fit is the truth. The nodes are skewed, and often zero.</summary>
@@ -181,6 +240,9 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         var replay = StudyEngine.Run(scenario.QuestionOf(imputations), scenario.SitesOf(seed, rows));
         return replay.Result ?? throw new InvalidOperationException($"Seed {seed} is refused: {replay.Refusal}");
     }
+
+    private static string? RefusalOf(ImputationScenario scenario, int rows) =>
+        StudyEngine.Run(scenario.QuestionOf(imputations: 2), scenario.SitesOf(seed: 1, rows)).Refusal;
 
     private static Coefficient EstimateOf(TaskResult result, string term)
     {

@@ -146,7 +146,7 @@ internal static class StudyCommands
     private static Option<string?> Imputations() =>
         Text("--imputations", "Impute missing covariates this many times, e.g. 20, and pool the fits. Default: leave such rows out.");
 
-    private static Option<string?> Impute() => Text("--impute", "Further columns of the imputation models, e.g. 'weight,log(marker)'.");
+    private static Option<string?> Impute() => Text("--impute", "Further columns that help to impute, e.g. 'weight,year'.");
 
     private static Option<bool> BySite() => new("--by-site") { Description = "Add each site's own figures, if every owner consents." };
 

@@ -23,8 +23,9 @@ internal sealed record ImputableColumn(RowExpression Values)
 
     /// <param name="scope">The question's columns.</param>
     /// <param name="column">The column.</param>
-    /// <param name="uses">The parts of the question's texts, the analyst's own list first.</param>
-    public static ImputableColumn Of(ExpressionScope scope, RowExpression column, Syntax[] uses)
+    /// <param name="uses">The parts of the question's texts.</param>
+    /// <param name="variables">Its covariates. A logarithm counts only if it is one of them, because an ifelse may guard it.</param>
+    public static ImputableColumn Of(ExpressionScope scope, RowExpression column, Syntax[] uses, RowExpression[] variables)
     {
         var plain = new ImputableColumn(column);
         int levels = column.IsIndicator ? 2 : column.Levels.Length;
@@ -34,7 +35,7 @@ internal sealed record ImputableColumn(RowExpression Values)
         }
 
         var calls = uses.Where(use => use is { Kind: SyntaxKind.Call, Operands: [_, ..] });
-        return calls.Select(call => plain.AsIn(call, scope)).FirstOrDefault(used => used is not null) ?? plain;
+        return calls.Select(call => plain.AsIn(call, scope, variables)).FirstOrDefault(used => used is not null) ?? plain;
     }
 
     /// <summary>A site's observed numbers, ascending.</summary>
@@ -52,7 +53,7 @@ internal sealed record ImputableColumn(RowExpression Values)
     }
 
     /// <summary>The column in the form that a call gives it; null if the call is of another kind or column.</summary>
-    private ImputableColumn? AsIn(Syntax call, ExpressionScope scope)
+    private ImputableColumn? AsIn(Syntax call, ExpressionScope scope, RowExpression[] variables)
     {
         var argument = call.Operands[0];
         bool isShifted = argument.IsOperator("+") && argument.Operands is [_, { Kind: SyntaxKind.Number }];
@@ -64,11 +65,13 @@ internal sealed record ImputableColumn(RowExpression Values)
         double shift = (isShifted ? scope.Constant(argument.Operands[1]) : 0) + (call.IsCall("log1p") ? 1 : 0);
         return call.Value switch
         {
-            "log" or "log2" or "log10" or "log1p" => Transformed(shift, Math.Log, Math.Exp),
-            "sqrt" => Transformed(shift, Math.Sqrt, root => Math.Pow(Math.Max(0, root), 2)),
+            "log" or "log2" or "log10" or "log1p" when IsVariable() => Transformed(shift, Math.Log, Math.Exp),
+            "sqrt" when IsVariable() => Transformed(shift, Math.Sqrt, root => Math.Pow(Math.Max(0, root), 2)),
             "factor" or "as.factor" or "C" when !isShifted && Values.Range is not null => AsCategories(scope, argument),
             _ => null,
         };
+
+        bool IsVariable() => variables.Select(variable => variable.Key).Contains(scope.Bind(call).Key);
     }
 
     private ImputableColumn Transformed(double shift, Func<double, double> transform, Func<double, double> inverse) =>

@@ -44,7 +44,7 @@ internal sealed class Imputation
         var fields = covariates.Except(filled).SelectMany(variable => variable.Fields).Distinct().Order();
         RowExpression[] columns = [.. fields.Select(field => model.Scope.Bind(model.Schema.Fields[field].Name))];
         var imputable = columns.Where(column => !fixedFields.Overlaps(column.Fields));
-        Columns = [.. imputable.Select(column => ImputableColumn.Of(model.Scope, column, uses))];
+        Columns = [.. imputable.Select(column => ImputableColumn.Of(model.Scope, column, uses, covariates))];
 
         RowExpression[] own = [.. ColumnsOf(model.Formula)];
         var ofPropensity = propensity is null ? [] : ColumnsOf(propensity.Formula).Concat(treatments);
@@ -110,8 +110,8 @@ internal sealed class Imputation
             { Imputations: null } => null,
             { Imputations: < 2 or > MaxCount } => throw new ExpressionException("imputations", $"their number is from 2 to {MaxCount}"),
             { IsStrict: true } => throw new ExpressionException("imputations", "they need a project, a plan, or level audited"),
-            { Weights: { } weights } => throw new ExpressionException(weights, RefusalOf("a model with weights")),
-            { Competing: { } causes } => throw new ExpressionException(causes, RefusalOf("a Fine-Gray model")),
+            { Weights: not null } => throw new ExpressionException("imputations", RefusalOf("a model with weights")),
+            { Competing: not null } => throw new ExpressionException("imputations", RefusalOf("a Fine-Gray model")),
             { Imputations: { } count } => new Imputation(model, count),
         };
 

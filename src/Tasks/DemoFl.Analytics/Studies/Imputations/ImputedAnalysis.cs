@@ -21,6 +21,13 @@ internal static class ImputedAnalysis
         var design = await ChainDesign.OfAsync(study, imputation);
         var chain = new ChainRounds(study, design);
         var rowsOf = await chain.RunAsync();
+        if (rowsOf is null)
+        {
+            design = design.OnOutcome();
+            chain = new ChainRounds(study, design);
+            rowsOf = await chain.RunAsync() ?? throw StudyState.Invalid();
+        }
+
         study.Sums.BeginFit();
         Study[] branches = [.. Enumerable.Range(0, imputation.Count).Select(index => study.Branch(isFirst: index == 0))];
         var all = await SharedRounds.RunAsync(study, branches, rowsOf, runAsync);
@@ -96,11 +103,19 @@ internal static class ImputedAnalysis
         }
 
         var imputation = design.Imputation;
-        string columns = Prose.List(design.Columns.Select(column => column.Source.Name));
+        string columns = Prose.List(design.Columns.Select(NameOf));
+        if (design.Models[^1].Column is not null)
+        {
+            return $"Missing values of {columns} were imputed {imputation.Count} times by {cycles} cycles of linear and logistic models "
+                + "over all sites, from the outcome and the other covariates, with a random intercept for each site";
+        }
+
         string auxiliary = imputation.Auxiliary is [] ? "" : $" extended by {Prose.List(imputation.Auxiliary.Select(v => v.Name))}";
         return $"Missing values of {columns} were imputed {imputation.Count} times by {cycles} cycles of substantive-model-compatible "
             + $"imputation over all sites, from the analysis model{auxiliary} and a model of each column given the other covariates, "
             + "with a random intercept for each site";
+
+        static string NameOf(IncompleteColumn column) => $"{column.Source.Name}{(column.IsOfUnits ? " (once for each person or group)" : "")}";
     }
 
     private static ResultTable InformationOf(RubinPool pool, string[] names)

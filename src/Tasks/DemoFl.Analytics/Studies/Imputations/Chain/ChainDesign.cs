@@ -1,4 +1,5 @@
 using DemoFl.Tables.Expressions;
+using MathNet.Numerics.Statistics;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -11,7 +12,7 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Columns">The incomplete columns, in the order of their models.</param>
 internal sealed record ChainDesign(Imputation Imputation, ColumnSurvey Survey, IncompleteColumn[] Columns)
 {
-    /// <summary>One for each column, and then the outcome's.</summary>
+    /// <summary>One for each column, and then those of the outcome.</summary>
     public ChainModel[] Models { get; private init; } = [];
 
     /// <summary>Whether some persons or clusters have several rows.</summary>
@@ -58,11 +59,60 @@ internal sealed record ChainDesign(Imputation Imputation, ColumnSurvey Survey, I
         Task<ChainModel[]> ModelsAsync(Study filled) => design.ModelsAsync(filled, predictors);
     }
 
+    /// <summary>
+    /// The design for a linear model whose residuals are not normal: each column is regressed on the outcome. That reproduces means and
+    /// covariances under any distribution, which is all that least squares needs if the columns are main effects of independent rows.
+    /// </summary>
+    /// <exception cref="StudyRefusal">They are not.</exception>
+    public ChainDesign OnOutcome()
+    {
+        var analysis = Models[^1];
+        if (HasUnits || Imputation.Model.Propensity is not null || !Array.TrueForAll(Columns, column => IsMainEffect(column, analysis)))
+        {
+            throw new StudyRefusal(
+                $"the residuals of '{analysis.Name}' are skewed or vary with an imputed column, which biases the imputation of any "
+                    + "linear model but one of plain main effects; transform the outcome, as by its logarithm, or use the complete cases"
+            );
+        }
+
+        // A logistic model reproduces its sums with all that it reads, so the categories come last here.
+        var byKind = Models[..^1].ToLookup(model => model.Scale is not null);
+        var ofNumbers = analysis.Features.Where(feature => Reads(feature, byKind[true]));
+        ChainModel[] models = [.. byKind[true].Select(OfNumber), .. byKind[false].Select(OfCategories)];
+        return this with { Columns = Array.ConvertAll(models, model => model.Column!), Models = models };
+
+        static bool Reads(ChainFeature feature, IEnumerable<ChainModel> models) =>
+            feature.Values.Fields.Overlaps(models.Select(model => model.Column!.Source.Field));
+
+        ChainModel OfNumber(ChainModel model)
+        {
+            var features = model.Features.Where(feature => !Reads(feature, byKind[false]));
+            return model with { Features = [.. features, analysis.Response!], Scale = model.Scale!.AsNormal(), FirstIntercept = 0 };
+        }
+
+        ChainModel OfCategories(ChainModel model) => model with { Features = [.. model.Features, .. ofNumbers, analysis.Response!] };
+    }
+
     /// <summary>A site's rows with a typical value in each gap.</summary>
     public StudyRows FilledAt(StudyRows rows)
     {
         var typical = Columns.Select(column => $"{column.Source.Field} {column.IsOfUnits} {string.Join(' ', column.Typical)}");
         return rows.Prepared($"filled {string.Join('\n', typical)}", [], () => FirstValues.Fill(rows, this));
+    }
+
+    /// <summary>Whether only features of this column alone read it, and those of a number are linear in its position.</summary>
+    private static bool IsMainEffect(IncompleteColumn column, ChainModel analysis)
+    {
+        const double Perfect = 1 - 1e-9;
+        int field = column.Source.Field;
+        var reading = analysis.Features.Select(feature => feature.Values).Where(values => values.Fields.Contains(field));
+        return reading.All(values => values.Fields.Count == 1 && (column.Scale is null || IsLinear(values)));
+
+        bool IsLinear(RowExpression values)
+        {
+            var atTypical = column.Typical.Select(value => values.Evaluate([.. new double[field], value]));
+            return Math.Abs(Correlation.Pearson(atTypical, column.Typical.Select(column.Scale!.Transform))) > Perfect;
+        }
     }
 
     private static RowExpression[] CellsOf(RowExpression variable)

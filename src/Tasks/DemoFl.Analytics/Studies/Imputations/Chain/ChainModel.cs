@@ -47,6 +47,9 @@ internal sealed record ChainModel(string Name, ChainFeature[] Features, Func<Cha
     /// <summary>The scale of a normal score; null for other models.</summary>
     public NumberScale? Scale { get; init; }
 
+    /// <summary>The outcome of a linear analysis model, whose <see cref="NormalResiduals"/> are tested; null for other models.</summary>
+    public ChainFeature? Response { get; init; }
+
     /// <summary>One, or else the categories after the reference.</summary>
     public int Equations { get; init; } = 1;
 

@@ -21,6 +21,9 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
     /// <summary>The calm cycles that even a chain needs whose few imputations happen to agree.</summary>
     private const int MinCalmCycles = 8;
 
+    /// <summary>The standard errors by which the mean of the imputations may move.</summary>
+    private const double ErrorsOfTrend = 3;
+
     /// <summary>The decimals of a stored coefficient. Every round carries all earlier ones.</summary>
     private const int Decimals = 5;
 
@@ -35,9 +38,9 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
 
     private int Count => design.Imputation.Count;
 
-    /// <summary>Returns the function that gives a site's rows in each imputation.</summary>
+    /// <summary>Returns the function that gives a site's rows in each imputation; null if the analysis model is rejected.</summary>
     /// <exception cref="StudyRefusal">The chain does not converge.</exception>
-    public async Task<Func<StudyRows, StudyRows[]>> RunAsync()
+    public async Task<Func<StudyRows, StudyRows[]>?> RunAsync()
     {
         if (design.Columns is [])
         {
@@ -64,12 +67,14 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
             _cycles.Add([.. steps]);
         }
 
-        return rows => ChainAt(rows).Complete();
+        var recent = _cycles[^MinCalmCycles..].Select(steps => steps[^1].Progress);
+        bool isRejected = recent.Count(progress => progress == Progress.Rejected) > MinCalmCycles / 2;
+        return isRejected ? null : rows => ChainAt(rows).Complete();
     }
 
     private bool HasConverged()
     {
-        int calm = _cycles.Skip(1 + WarmUp).Count(steps => Array.TrueForAll(steps, step => step.IsCalm));
+        int calm = _cycles.Skip(1 + WarmUp).Count(steps => Array.TrueForAll(steps, step => step.Progress != Progress.Travelling));
 
         // A few imputations can agree by chance, but a column's own model forgets no faster than its share of observed rows allows.
         var ofColumns = design.Columns.Where(column => !column.IsOfUnits).Select(column => (double)study.Counts.Rows / column.Rows);
@@ -150,11 +155,20 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
         var random = new Random(BitConverter.ToInt32(seed));
         var draws = Array.ConvertAll(fits, fit => fit.Draw(random));
 
-        // In a stationary chain, the decrement is at most about twice the number of coefficients.
-        bool isCalm = fits.Select(fit => fit.Decrement).Median() < 10 + (3 * model.Width);
-        var step = ModelStep.Of(model, SiteVarianceOf(before, squares: sums[0]), isCalm, MemoryOf(index, draws), draws);
+        var step = ModelStep.Of(model, SiteVarianceOf(before, squares: sums[0]), ProgressOf(model, fits), MemoryOf(index, draws), draws);
         double[] stored = Array.ConvertAll(step.Stored, value => Math.Round(value, Decimals));
         return Array.TrueForAll(stored, double.IsFinite) ? stored : [];
+    }
+
+    private static Progress ProgressOf(ChainModel model, ModelPosterior[] fits)
+    {
+        // In a stationary chain, the decrement is at most about twice the number of coefficients.
+        if (fits.Select(fit => fit.Decrement).Median() >= 10 + (3 * model.Width))
+        {
+            return Progress.Travelling;
+        }
+
+        return 2 * fits.Count(fit => fit.IsRejected) > fits.Length ? Progress.Rejected : Progress.Calm;
     }
 
     /// <summary>The sites' intercepts were drawn too, so their mean square estimates their variance. It is rounded to hide each.</summary>
@@ -183,6 +197,14 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
             double[][] estimates = Array.ConvertAll(recent, draws => Array.ConvertAll(draws, parameter));
             var changes = estimates.Zip(estimates.Skip(1), Changes);
             double between = estimates.Skip(1).Average(own => own.Variance());
+
+            // A trend that all imputations share is not in their variance. The chain then still remembers its start.
+            double trend = estimates[^1].Average() - estimates[0].Average();
+            if (Math.Abs(trend) > ErrorsOfTrend * Math.Sqrt(2 * between / Count))
+            {
+                return MaxCycles;
+            }
+
             return 2 * between / (changes.Average(own => own.Variance()) + Math.Pow(10, -2 * Decimals));
         }
     }

@@ -9,6 +9,8 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="IsOfUnits">Whether it has one value for each of the <see cref="ColumnSurvey.UnitsAt"/>, such as a height.</param>
 internal sealed record IncompleteColumn(ImputableColumn Source, long Rows, int Sites, bool IsOfUnits)
 {
+    public bool IsInteger { get; init; }
+
     /// <summary>The categories that can be imputed, the reference first; empty for a number.</summary>
     public double[] Categories { get; init; } = [];
 
@@ -27,11 +29,16 @@ internal sealed record IncompleteColumn(ImputableColumn Source, long Rows, int S
 /// <param name="imputation">Its columns.</param>
 internal sealed class ColumnSurvey(Study study, Imputation imputation)
 {
-    /// <summary>The observed values that a segment of a scale needs, so that the rise of the score in it is well estimated.</summary>
-    private const int RowsPerSegment = 20;
-
-    /// <summary>A column is one of units unless more than this share of those with several values have different ones.</summary>
+    /// <summary>A column is one of units if they differ within themselves at most this often, relative to differing from each other.</summary>
     private const double TypingErrors = 0.05;
+
+    /// <summary>Whether a column has a value for each row or for each unit, as far as its observed values tell.</summary>
+    private enum Level
+    {
+        Rows,
+        Units,
+        Unknown,
+    }
 
     /// <summary>A site's persons if they have several rows, or else the formula's groups; null if its rows are independent.</summary>
     public RowGroups? UnitsAt(StudyRows rows)
@@ -53,7 +60,7 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
     {
         bool hasUnits = await HasUnitsAsync();
         await RequireFixedAsync();
-        var counted = await CountAsync(hasUnits);
+        var counted = await CountAsync();
         var incomplete = Array.FindAll(counted, found => found.Column.Rows < study.Counts.Rows);
         if (incomplete is [])
         {
@@ -61,11 +68,11 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         }
 
         RequireOffered(hasUnits);
-        Array.ForEach(incomplete, found => RequireValues(found.Column));
+        var columns = Array.ConvertAll(incomplete, Checked);
 
         // All sites receive the quantiles and coefficients that follow, so those need enough sites, or the owners' consent.
-        await study.InformingSites.RequireConsentAsync(incomplete.Min(found => found.Column.Sites));
-        var columns = await WithFrequentCellsAsync(await WithScalesAsync(incomplete));
+        await study.InformingSites.RequireConsentAsync(columns.Min(column => column.Sites));
+        columns = await new ColumnScales(study, UnitsAt).AddAsync(columns);
         var byLevel = columns.OrderByDescending(column => column.IsOfUnits);
         return ([.. byLevel.ThenBy(column => column.Scale is not null).ThenByDescending(column => column.Rows)], hasUnits);
     }
@@ -119,9 +126,9 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         IEnumerable<long> CountMissing(StudyRows rows) => doubtful.Select(variable => rows[variable].LongCount(double.IsNaN));
     }
 
-    private async Task<Counted[]> CountAsync(bool hasUnits)
+    private async Task<Counted[]> CountAsync()
     {
-        const int Counts = 5;
+        const int Counts = 6;
         const int Stored = 4;
         var columns = imputation.Columns;
         var round = new StudyRound.Counts(Counts * columns.Length, IsExact: true, CountAll)
@@ -137,30 +144,54 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         long[] Verdicts(long[] counts)
         {
             bool isInteger = counts[2] < study.MinRows;
-            bool isOfUnits = hasUnits && counts[4] <= TypingErrors * counts[3];
-            return [counts[0], counts[1], isInteger ? 1 : 0, isOfUnits ? 1 : 0];
+            var level = LevelOf(varying: counts[3], byChance: counts[4], partial: counts[5]);
+            return [counts[0], counts[1], isInteger ? 1 : 0, (long)level];
         }
 
         static Counted CountedOf(ImputableColumn source, double[] own)
         {
-            var column = new IncompleteColumn(source, (long)own[0], (int)own[1], IsOfUnits: own[3] == 1);
-            return new Counted(column, IsInteger: own[2] == 1);
+            var level = (Level)own[3];
+            var column = new IncompleteColumn(source, (long)own[0], (int)own[1], IsOfUnits: level == Level.Units);
+            return new Counted(column with { IsInteger = own[2] == 1 }, level);
         }
     }
 
-    /// <summary>A site's values, whether it has any, its fractions, its units with several values, and those with different ones.</summary>
+    /// <summary>
+    /// A site's values, whether it has any, and its fractions. Then the units with different values, those that would have them with the
+    /// first value of another unit, and those that have the column in only some rows.
+    /// </summary>
     private static long[] CountsOf(double[] values, RowGroups? units)
     {
         int known = values.Count(double.IsFinite);
         int fractions = values.Count(value => double.IsFinite(value) && !double.IsInteger(value));
-        var byUnit = (units?.Rows ?? []).Select(unit => Array.FindAll(ColumnMath.Gather(values, unit), double.IsFinite));
-        double[][] repeated = [.. byUnit.Where(own => own.Length > 1)];
+        double[][] byUnit = Array.ConvertAll(units?.Rows ?? [], unit => ColumnMath.Gather(values, unit));
+        int partial = byUnit.Count(own => own.Any(double.IsFinite) && own.Any(double.IsNaN));
+        double[][] repeated = [.. byUnit.Select(own => Array.FindAll(own, double.IsFinite)).Where(own => own.Length > 1)];
         int varying = repeated.Count(own => own.ContainsAnyExcept(own[0]));
-        return [known, Math.Sign(known), fractions, repeated.Length, varying];
+        var pairs = repeated.Zip(repeated.Skip(repeated.Length / 2).Concat(repeated));
+        int byChance = pairs.Count(pair => pair.First.AsSpan(1).ContainsAnyExcept(pair.Second[0]));
+        return [known, Math.Sign(known), fractions, varying, byChance, partial];
     }
 
-    private void RequireValues(IncompleteColumn column)
+    /// <summary>A value at one visit of each person may be a constant, such as a height, or that day's measurement.</summary>
+    private Level LevelOf(long varying, long byChance, long partial)
     {
+        if (varying > TypingErrors * byChance)
+        {
+            return Level.Rows;
+        }
+
+        if (byChance >= study.MinRows)
+        {
+            return Level.Units;
+        }
+
+        return partial >= study.MinRows ? Level.Unknown : Level.Rows;
+    }
+
+    private IncompleteColumn Checked(Counted counted)
+    {
+        var column = counted.Column;
         if (column.Sites < Math.Min(2, study.State.Parties.Length))
         {
             throw column.RefusalOf("fewer than two sites have values of it");
@@ -170,122 +201,17 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         {
             throw column.RefusalOf($"its values are too few for a model ({study.SmallCells.Minimum})");
         }
-    }
 
-    /// <summary>The knots need not be the pooled quantiles, so they are the means of the sites' own, which count no cell.</summary>
-    private async Task<IncompleteColumn[]> WithScalesAsync(Counted[] columns)
-    {
-        const int Knots = NumberScale.MaxSegments - 1;
-        var numbers = Array.FindAll(columns, found => found.Column.Source.Categories is []);
-        double[] sums = await study.Sums.SumAsync(Knots * numbers.Length, QuantilesAt);
-        var categories = columns.Except(numbers).Select(found => found.Column);
-        return [.. categories, .. numbers.Zip(sums.Chunk(Knots), WithScale)];
-
-        double[] QuantilesAt(StudyRows rows) => [.. numbers.SelectMany(found => Weighted(found, rows))];
-
-        static IEnumerable<double> Weighted(Counted found, StudyRows rows)
+        if (counted.Level == Level.Unknown)
         {
-            double[] sorted = found.Column.Source.SortedAt(rows);
-            return sorted is [] ? new double[Knots] : NumberScale.QuantilesOf(sorted).Select(quantile => quantile * sorted.Length);
-        }
-
-        static IncompleteColumn WithScale(Counted found, double[] totals)
-        {
-            var column = found.Column;
-            double[] quantiles = Array.ConvertAll(totals, total => total / column.Rows);
-            var scale = NumberScale.Of(column.Source, quantiles, found.IsInteger);
-            var fromMiddle = Enumerable.Range(0, Knots).OrderBy(knot => Math.Abs(knot - (Knots / 2)));
-            return column with { Scale = scale, Typical = [.. fromMiddle.Select(knot => scale.ValueAt(scale.Transform(quantiles[knot])))] };
-        }
-    }
-
-    /// <summary>Keeps the categories with enough persons, and the knots between segments with enough. Only that choice is stored.</summary>
-    private async Task<IncompleteColumn[]> WithFrequentCellsAsync(IncompleteColumn[] columns)
-    {
-        int[] cells = Array.ConvertAll(columns, column => column.Scale?.Segments ?? column.Source.Categories.Length);
-        var round = new StudyRound.Counts(cells.Sum(), IsExact: true, rows => columns.SelectMany(column => CellsOf(column, rows)))
-        {
-            Redact = counts => [.. columns.Zip(Parts.Of(counts, cells), KeptCells).SelectMany(kept => kept)],
-        };
-        double[] verdicts = await study.Sums.AskAsync(round);
-        return [.. columns.Zip(Parts.Of(verdicts, cells), WithCells)];
-    }
-
-    /// <summary>A person counts in each of their categories, but in only one segment, because those counts are added up.</summary>
-    private long[] CellsOf(IncompleteColumn column, StudyRows rows)
-    {
-        double[] values = rows[column.Source.Values];
-        if (column.Scale is not { } scale)
-        {
-            return Array.ConvertAll(column.Source.Categories, category =>
-                (long)rows.CountUnits(row => values[row] == category, study.MinRows)
+            throw new StudyRefusal(
+                $"'{column.Source.Name}' cannot be imputed, because its values do not show whether it changes between a person's rows; "
+                    + "if it does not, let the sites write it into all of a person's rows, and otherwise use the complete cases"
             );
         }
 
-        var observed = Enumerable.Range(0, rows.Count).Where(row => !double.IsNaN(values[row]));
-        int[]? owners = rows.Persons?.PersonOf ?? UnitsAt(rows)?.IndexOf;
-        long[] counts = new long[scale.Segments];
-        foreach (int row in owners is null ? observed : observed.DistinctBy(row => owners[row]))
-        {
-            counts[scale.SegmentOf(scale.PositionsOf(values[row]).To)]++;
-        }
-
-        return counts;
+        return column;
     }
 
-    /// <summary>1 for each frequent category, or for each segment that begins at a knot which is kept.</summary>
-    private long[] KeptCells(IncompleteColumn column, long[] counts)
-    {
-        if (column.Scale is null)
-        {
-            return Array.ConvertAll(counts, count => study.SmallCells.IsEnough(count) ? 1L : 0);
-        }
-
-        int needed = Math.Max(RowsPerSegment, study.MinRows);
-        long[] kept = new long[counts.Length];
-        int first = 0;
-        for (int segment = 1; segment < counts.Length; segment++)
-        {
-            if (counts[first..segment].Sum() >= needed && counts[segment..].Sum() >= needed)
-            {
-                kept[segment] = 1;
-                first = segment;
-            }
-        }
-
-        return kept;
-    }
-
-    private IncompleteColumn WithCells(IncompleteColumn column, double[] verdicts)
-    {
-        int[] kept = [.. Enumerable.Range(0, verdicts.Length).Where(cell => verdicts[cell] == 1)];
-        if (column.Scale is { } scale)
-        {
-            return column with { Scale = scale.WithKnots(kept) };
-        }
-
-        if (kept.Length < 2)
-        {
-            throw column.RefusalOf($"it lacks two categories with enough rows ({study.SmallCells.Minimum})");
-        }
-
-        double[] categories = ColumnMath.Gather(column.Source.Categories, kept);
-        return column with { Categories = categories, Typical = categories };
-    }
-
-    private sealed record Counted(IncompleteColumn Column, bool IsInteger);
-}
-
-/// <summary>Takes apart the values of a round that has several purposes.</summary>
-internal static class Parts
-{
-    public static IEnumerable<T[]> Of<T>(T[] values, IEnumerable<int> lengths)
-    {
-        int start = 0;
-        foreach (int length in lengths)
-        {
-            yield return values[start..(start + length)];
-            start += length;
-        }
-    }
+    private sealed record Counted(IncompleteColumn Column, Level Level);
 }

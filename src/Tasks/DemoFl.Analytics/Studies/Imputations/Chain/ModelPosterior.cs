@@ -8,13 +8,19 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Likelihood">The score and information. The deviance's place has the rows' total weight in the information.</param>
 /// <param name="Groups">The number of groups with an intercept.</param>
 /// <param name="GroupSquares">The squares of those intercepts, if they are random.</param>
-/// <param name="Further">The rows in each segment of a scale, or else the sums of an <see cref="Overdispersion"/>.</param>
+/// <param name="Further">
+/// The rows in each segment of a scale, and any sums of <see cref="NormalResiduals"/>; or else those of an <see cref="Overdispersion"/>.
+/// </param>
 internal sealed record ChainSums(LikelihoodSums Likelihood, double Groups, double GroupSquares, double[] Further)
 {
     public double[] Values => [Groups, GroupSquares, .. Likelihood.Values, .. Further];
 
-    public static int LengthOf(ChainModel model) =>
-        2 + LikelihoodSums.LengthOf(model.Width) + (model.HasDispersion ? Overdispersion.Sums : model.Segments);
+    public static int LengthOf(ChainModel model)
+    {
+        int ofResiduals = model.Response is null ? 0 : NormalResiduals.LengthOf(model);
+        int further = model.HasDispersion ? Overdispersion.Sums : model.Segments + ofResiduals;
+        return 2 + LikelihoodSums.LengthOf(model.Width) + further;
+    }
 
     public static ChainSums In(double[] values, ChainModel model)
     {
@@ -63,6 +69,12 @@ internal sealed class ModelPosterior
 
     /// <summary>The squared length of the first Newton step, in standard errors.</summary>
     public double Decrement { get; }
+
+    /// <summary>Whether the model is the analysis model, and its residuals are not normal.</summary>
+    public bool IsRejected => _model.Response is not null && NormalResiduals.AreRejected(_sums.Further[_model.Segments..], Rows);
+
+    /// <summary>Those of a model with a scale.</summary>
+    private double Rows => _sums.Further[.._model.Segments].Sum();
 
     private int FirstRise => _model.Width - _model.Segments;
 
@@ -123,6 +135,6 @@ internal sealed class ModelPosterior
     private double ResidualShare()
     {
         double fitted = _model.Stride + (_model.Groups == GroupEffects.Fixed ? _sums.Groups : 0);
-        return Math.Max(0.1, 1 - (fitted / _sums.Further.Sum()));
+        return Math.Max(0.1, 1 - (fitted / Rows));
     }
 }

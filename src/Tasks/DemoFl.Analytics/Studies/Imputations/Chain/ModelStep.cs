@@ -34,6 +34,18 @@ internal sealed record ModelDraw(double[] Drawn, double[] Mode, double GroupVari
     private static bool HasMode(ChainModel model) => model.Column?.Scale is null;
 }
 
+/// <summary>The state of a model's estimates, in most imputations.</summary>
+internal enum Progress
+{
+    Travelling,
+
+    /// <summary>They have moved no further than chance explains.</summary>
+    Calm,
+
+    /// <summary>The same, but they leave residuals that are not normal.</summary>
+    Rejected,
+}
+
 /// <summary>The outcome of a cycle for one model: all that the coordinator stores of its sums.</summary>
 /// <param name="Model">The model.</param>
 /// <param name="Stored">The three figures below, and then each imputation's <see cref="ModelDraw"/>.</param>
@@ -47,8 +59,7 @@ internal sealed record ModelStep(ChainModel Model, double[] Stored)
     /// <summary>The variance of the sites' intercepts in the next sums.</summary>
     public double SiteVariance => Stored[0];
 
-    /// <summary>Whether the estimates have moved no further than chance explains.</summary>
-    public bool IsCalm => Stored[1] == 1;
+    public Progress Progress => (Progress)Stored[1];
 
     /// <summary>
     /// About the number of cycles for which a chain remembers a state: 1 / (1 - r), where r is the largest correlation between successive
@@ -59,10 +70,10 @@ internal sealed record ModelStep(ChainModel Model, double[] Stored)
     public static int LengthOf(ChainModel model, int imputations) => Figures + (imputations * ModelDraw.LengthOf(model));
 
     public static ModelStep FirstOf(ChainModel model, int imputations) =>
-        Of(model, FirstSiteVariance, isCalm: false, memory: 1, Enumerable.Repeat(ModelDraw.FirstOf(model), imputations));
+        Of(model, FirstSiteVariance, Progress.Travelling, memory: 1, Enumerable.Repeat(ModelDraw.FirstOf(model), imputations));
 
-    public static ModelStep Of(ChainModel model, double siteVariance, bool isCalm, double memory, IEnumerable<ModelDraw> draws) =>
-        new(model, [siteVariance, isCalm ? 1 : 0, memory, .. draws.SelectMany(draw => draw.ToStored(model))]);
+    public static ModelStep Of(ChainModel model, double siteVariance, Progress progress, double memory, IEnumerable<ModelDraw> draws) =>
+        new(model, [siteVariance, (int)progress, memory, .. draws.SelectMany(draw => draw.ToStored(model))]);
 
     public ModelDraw DrawOf(int imputation)
     {

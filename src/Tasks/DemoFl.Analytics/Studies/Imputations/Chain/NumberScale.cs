@@ -69,6 +69,13 @@ internal sealed record NumberScale(Func<double, double> Transform, Func<double, 
     /// <summary>The scale with only some of its knots, by their indices in <see cref="Edges"/>.</summary>
     public NumberScale WithKnots(int[] kept) => this with { Edges = [Edges[0], .. ColumnMath.Gather(Edges, kept), Edges[^1]] };
 
+    /// <summary>The scale on which the position itself is normal, without bounds or rounding.</summary>
+    public NumberScale AsNormal()
+    {
+        double middle = (Edges[0] + Edges[^1]) / 2;
+        return new NumberScale(Transform, Inverse, [middle, middle + ((Edges[^1] - Edges[0]) / MaxSegments)]);
+    }
+
     public int SegmentOf(double position) => SegmentIn(Edges, position);
 
     /// <summary>The positions that give a value. They are one point, unless the value is rounded or at a bound.</summary>

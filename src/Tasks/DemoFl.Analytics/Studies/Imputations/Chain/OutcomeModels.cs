@@ -18,7 +18,7 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
     {
         if (filled.Analysis is CoxAnalysis cox)
         {
-            return new OutcomeModels(HazardsOf(cox, cox.Survival.Oriented(filled), design, features), Responses: []);
+            return new OutcomeModels(await HazardsAsync(filled, cox, design, features), Responses: []);
         }
 
         var glm = (GlmAnalysis)filled.Analysis;
@@ -34,8 +34,13 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
         {
             var normal = model with
             {
-                AtSite = (own, rows) => new NumberModel(own, rows, glm.ResponseAt(filled, rows.Filled).LessOffsets()),
+                AtSite = (own, rows) => new NumberModel(own, rows, rows.Filled[own.Response!.Values]),
                 Scale = NumberScale.OfNormal(totals.Mean, totals.Deviation),
+                Response = new ChainFeature(glm.Formula.Offsets.Aggregate(glm.Outcome, Less), IsAveraged: false)
+                {
+                    Mean = totals.Mean,
+                    Deviation = totals.Deviation,
+                },
             };
             return new OutcomeModels([normal], Responses: []);
         }
@@ -62,9 +67,21 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
         return new OutcomeModels([count], totals.IsBinary ? [.. glm.Formula.Offsets] : []);
     }
 
-    /// <summary>Censoring that depends on a covariate, such as death from another cause, tells about that covariate too.</summary>
-    private static ChainModel[] HazardsOf(CoxAnalysis cox, SurvivalOutcome outcome, DesignMatrix design, ChainFeature[] features)
+    private static RowExpression Less(RowExpression outcome, RowExpression offset) =>
+        ExpressionOperators.Map(Tables.FieldType.Number, outcome, offset, (y, known) => y - known) with
+        {
+            Name = outcome.Name,
+            Key = $"{outcome.Key} less {offset.Key}",
+            Fields = outcome.Fields.Union(offset.Fields),
+        };
+
+    /// <summary>
+    /// Censoring that depends on a covariate, such as death from another cause, tells about that covariate too. A model of only a few
+    /// censored persons would show their covariates.
+    /// </summary>
+    private static async Task<ChainModel[]> HazardsAsync(Study filled, CoxAnalysis cox, DesignMatrix design, ChainFeature[] features)
     {
+        var outcome = cox.Survival.Oriented(filled);
         var isCensored = ExpressionOperators.Map(Tables.FieldType.YesNo, outcome.Event, happened => 1 - happened) with
         {
             Key = $"not {outcome.Event.Key}",
@@ -77,7 +94,8 @@ internal sealed record OutcomeModels(ChainModel[] Models, RowExpression[] Respon
         var events = new ChainModel(outcome.Event.Name, features, (own, rows) =>
             new HazardModel(own, rows, cox, cox.Periods?.OutcomesOf(outcome) ?? [outcome], design.PeriodOf)
         );
-        return [censoring, events];
+        var censored = Tabulation.Of().Where(outcome.Event, "censored", happened => happened == 0);
+        return await filled.Cells.HaveEnoughAsync(censored) is [true] ? [censoring, events] : [events];
     }
 
     /// <summary>The pooled sums from which a model of the outcome begins.</summary>

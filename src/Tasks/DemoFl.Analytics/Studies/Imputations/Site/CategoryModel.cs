@@ -42,12 +42,14 @@ internal sealed class CategoryModel : SiteModel, IColumnModel
         return (_indices[row] == 0 ? 0 : predictors[_indices[row] - 1]) - Math.Log(total);
     }
 
-    public double Draw(int[] gap, ILikelihood ofValue)
+    public double StateOf(int[] gap) => _indices[gap[0]];
+
+    public double DrawState(int[] gap, ILikelihood? ofValue)
     {
         for (int index = 0; index < _chances.Length; index++)
         {
             double prior = index == 0 ? 0 : Predictors[index - 1][gap[0]];
-            _chances[index] = prior + ofValue.LogAt(_categories[index]);
+            _chances[index] = prior + (ofValue?.LogAt(_categories[index]) ?? 0);
         }
 
         ColumnMath.Subtract(_chances, ColumnMath.Max(_chances), _chances);
@@ -59,12 +61,17 @@ internal sealed class CategoryModel : SiteModel, IColumnModel
             rest -= _chances[drawn];
         }
 
+        return drawn;
+    }
+
+    public double Put(int[] gap, double state)
+    {
         foreach (int row in gap)
         {
-            _indices[row] = drawn;
+            _indices[row] = (int)state;
         }
 
-        return _categories[drawn];
+        return _categories[(int)state];
     }
 
     protected override void ReadValues()
@@ -94,7 +101,7 @@ internal sealed class CategoryModel : SiteModel, IColumnModel
                     residuals[row] = counts * isDiagonal * (happened - probabilities[one][row]);
                 }
 
-                AddBlock(ProductsOf(columns, weights, residuals), one, other, score, information);
+                AddBlock(ProductsOf(columns, weights, residuals), one * Model.Stride, other * Model.Stride, score, information);
                 total += isDiagonal * ColumnMath.Sum(weights);
             }
         }

@@ -47,6 +47,8 @@ internal sealed class ChainRows
     /// <inheritdoc cref="FirstValues.GapsOf"/>
     public int[][] GapsOf(IncompleteColumn column) => _gaps[column];
 
+    public bool IsImputed(ChainFeature feature) => feature.Values.Fields.Overlaps(_incomplete.Keys);
+
     /// <summary>The features that change with a column.</summary>
     public ChainFeature[] FeaturesOf(IncompleteColumn column) =>
         [.. _features.Keys.Where(feature => feature.Values.Fields.Contains(column.Source.Field))];

@@ -6,7 +6,6 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal sealed class ColumnSampler : ILikelihood
 {
-    private readonly IColumnModel _own;
     private readonly int _field;
     private readonly double[] _values;
     private readonly int[][] _gaps;
@@ -31,7 +30,7 @@ internal sealed class ColumnSampler : ILikelihood
     {
         var column = own.Model.Column!;
         var features = rows.FeaturesOf(column);
-        _own = own;
+        Own = own;
         _field = column.Source.Field;
         _values = rows.ValuesOf(_field);
         _gaps = rows.GapsOf(column);
@@ -42,9 +41,15 @@ internal sealed class ColumnSampler : ILikelihood
 
         int longest = _gaps.Select(gap => gap.Length).DefaultIfEmpty().Max();
         _changes = BlockProducts.Matrix(longest, features.Length);
-        var reading = models.Where(model => model.Model.Features.Intersect(features).Any());
-        _dependents = [.. reading.Select(model => new Dependent(model, features, longest, column.IsOfUnits ? rows.Units : null))];
+        Readers = Array.FindAll(models, model => model.Model.Features.Intersect(features).Any());
+        _dependents = [.. Readers.Select(model => new Dependent(model, features, longest, column.IsOfUnits ? rows.Units : null))];
     }
+
+    /// <summary>The column's model.</summary>
+    public IColumnModel Own { get; }
+
+    /// <summary>The models that read the column.</summary>
+    public SiteModel[] Readers { get; }
 
     /// <summary>Computes the features in the gaps, after the rows have been given another imputation's values.</summary>
     public void UpdateFeatures()
@@ -68,12 +73,22 @@ internal sealed class ColumnSampler : ILikelihood
         foreach (int[] gap in _gaps)
         {
             _gap = gap;
-            double value = _own.Draw(gap, this);
-            if (TryChange(value))
-            {
-                Apply(value);
-            }
+            TryPut(gap, Own.DrawState(gap, this));
         }
+    }
+
+    /// <summary>Gives a gap a state of <see cref="Own"/>, and lets the features and the models follow; false if a term is undefined.</summary>
+    public bool TryPut(int[] gap, double state)
+    {
+        _gap = gap;
+        double value = Own.Put(gap, state);
+        bool isDefined = TryChange(value);
+        if (isDefined)
+        {
+            Apply(value);
+        }
+
+        return isDefined;
     }
 
     public double LogAt(double point)

@@ -26,6 +26,9 @@ internal sealed class GroupIntercepts(ChainModel model, RowGroups groups)
 
     public double ShareOf(int group) => _shares[group];
 
+    /// <summary>The logarithm of the prior density of a group's intercepts, up to a constant.</summary>
+    public double LogPriorOf(int group) => -Values.Sum(own => own[group] * own[group]) / (2 * Variance);
+
     /// <summary>Chooses the shares that would make a normal model's intercepts independent of its coefficients.</summary>
     /// <param name="trials">Each row's weight in the likelihood.</param>
     /// <param name="information">The mean information of a trial. It must not depend on the group's own intercept.</param>
@@ -80,7 +83,7 @@ internal sealed class GroupIntercepts(ChainModel model, RowGroups groups)
         foreach (var (equation, own) in Values.Index())
         {
             var sums = SiteModel.ProductsOf(columns, precisions, Array.ConvertAll(own, value => value / Variance));
-            SiteModel.AddBlock(sums, equation, equation, score, information);
+            SiteModel.AddBlock(sums, equation * model.Stride, equation * model.Stride, score, information);
         }
     }
 
@@ -112,7 +115,6 @@ internal sealed class GroupIntercepts(ChainModel model, RowGroups groups)
     /// <summary>The likelihood of one group's rows, as a function of one intercept.</summary>
     private sealed class PredictorShift(SiteModel model, RowGroups groups) : ILikelihood
     {
-        private readonly double[] _predictors = new double[model.Predictors.Length];
         private int[] _rows = [];
         private double _intercept;
 
@@ -124,22 +126,7 @@ internal sealed class GroupIntercepts(ChainModel model, RowGroups groups)
             _intercept = intercept;
         }
 
-        public double LogAt(double point)
-        {
-            double sum = 0;
-            foreach (int row in _rows)
-            {
-                for (int equation = 0; equation < _predictors.Length; equation++)
-                {
-                    _predictors[equation] = model.Predictors[equation][row];
-                }
-
-                _predictors[Equation] += point - _intercept;
-                sum += model.LogLikelihoodOf(row, _predictors);
-            }
-
-            return sum;
-        }
+        public double LogAt(double point) => model.LogLikelihoodOf(_rows, Equation, point - _intercept);
 
         public void Apply(double intercept)
         {

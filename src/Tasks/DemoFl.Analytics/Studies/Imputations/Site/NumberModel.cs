@@ -56,15 +56,27 @@ internal sealed class NumberModel : SiteModel, IColumnModel, ILikelihood
         return -Trials[row] * residual * residual / 2;
     }
 
-    public double Draw(int[] gap, ILikelihood ofValue)
+    public double StateOf(int[] gap) => _scores[gap[0]];
+
+    public double DrawState(int[] gap, ILikelihood? ofValue)
     {
+        double mean = Predictors[0][gap[0]];
+        if (ofValue is null)
+        {
+            return Normal.Sample(Rows.Random, mean, 1);
+        }
+
         _ofValue = ofValue;
-        double score = _sampler.Draw(_scores[gap[0]], Predictors[0][gap[0]], deviation: 1, this);
-        double position = NumberScale.Interpolate(score, _cuts, _scale.Edges);
+        return _sampler.Draw(StateOf(gap), mean, deviation: 1, this);
+    }
+
+    public double Put(int[] gap, double state)
+    {
+        double position = NumberScale.Interpolate(state, _cuts, _scale.Edges);
         double value = _scale.ValueAt(position);
         foreach (int row in gap)
         {
-            _scores[row] = score;
+            _scores[row] = state;
             _positions[row] = position;
             _anchors[row] = _scale.Transform(value);
         }
@@ -111,8 +123,7 @@ internal sealed class NumberModel : SiteModel, IColumnModel, ILikelihood
     protected override double AddSums(DesignColumn[] columns, double[] trials, Vector<double> score, Matrix<double> information)
     {
         ReadRises();
-        double[] residuals = Array.ConvertAll(_positions, ScoreAt);
-        LikelihoodSums.AddTo(residuals, -1, Predictors[0]);
+        double[] residuals = Residuals();
         ColumnMath.Multiply(residuals, trials, residuals);
         AddBlock(ProductsOf(columns, trials, residuals), one: 0, other: 0, score, information);
         return ColumnMath.Sum(trials);
@@ -126,7 +137,20 @@ internal sealed class NumberModel : SiteModel, IColumnModel, ILikelihood
             counts[_scale.SegmentOf(_positions[row])] += trials[row];
         }
 
-        return counts;
+        if (Model.Response is null)
+        {
+            return counts;
+        }
+
+        var imputed = Model.Features.Select(feature => Rows.IsImputed(feature) ? Rows.ValuesOf(feature) : null);
+        return [.. counts, .. NormalResiduals.SumsOf(Residuals(), imputed)];
+    }
+
+    private double[] Residuals()
+    {
+        double[] residuals = Array.ConvertAll(_positions, ScoreAt);
+        LikelihoodSums.AddTo(residuals, -1, Predictors[0]);
+        return residuals;
     }
 
     private void ReadRises()

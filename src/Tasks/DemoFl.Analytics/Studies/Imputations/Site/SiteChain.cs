@@ -15,6 +15,7 @@ internal sealed class SiteChain
     private readonly ChainRows _rows;
     private readonly SiteModel[] _models;
     private readonly ColumnSampler[] _samplers;
+    private readonly JointSampler _joint;
 
     /// <summary>By imputation: the result of <see cref="ChainRows.Save"/>.</summary>
     private readonly double[][][] _values;
@@ -40,6 +41,7 @@ internal sealed class SiteChain
         _models = Array.ConvertAll(design.Models, model => model.AtSite(model, _rows));
         var ofColumns = _models.Take(design.Columns.Length).Cast<IColumnModel>();
         _samplers = [.. ofColumns.Select(own => new ColumnSampler(_rows, own, _models))];
+        _joint = new JointSampler(_rows, _samplers);
         _values = [.. Enumerable.Repeat(_rows.Save(), imputations)];
         _sums = Array.ConvertAll(_models, _ => new ChainSums[imputations]);
         _advanced = imputations;
@@ -108,6 +110,7 @@ internal sealed class SiteChain
         }
 
         Array.ForEach(_samplers, sampler => sampler.Draw());
+        _joint.Draw();
         _values[imputation] = _rows.Save();
         foreach (var (index, model) in _models.Index())
         {

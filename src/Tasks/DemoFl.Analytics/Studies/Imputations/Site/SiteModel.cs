@@ -7,8 +7,14 @@ internal interface IColumnModel
 {
     ChainModel Model { get; }
 
-    /// <summary>Draws the value of a gap, given the likelihood that the other models give each value.</summary>
-    double Draw(int[] gap, ILikelihood ofValue);
+    /// <summary>A gap's score or the index of its category, from which its value follows.</summary>
+    double StateOf(int[] gap);
+
+    /// <summary>Draws a gap's state, given the likelihood that the other models give each value; null to draw from this one alone.</summary>
+    double DrawState(int[] gap, ILikelihood? ofValue);
+
+    /// <summary>Gives a gap a state, and returns its value.</summary>
+    double Put(int[] gap, double state);
 }
 
 /// <summary>
@@ -21,6 +27,9 @@ internal abstract class SiteModel
 
     /// <summary>The row weights without the rows that lack the modelled column.</summary>
     private readonly double[] _observedTrials;
+
+    /// <summary>One row's predictors.</summary>
+    private readonly double[] _ofRow;
 
     private Imputed _current = null!;
 
@@ -37,6 +46,7 @@ internal abstract class SiteModel
         Offsets = offsets;
         Columns = [rows.Ones, .. model.Features.Select(rows.ValuesOf)];
         Predictors = BlockProducts.Matrix(predictors, rows.Count);
+        _ofRow = new double[predictors];
         _observedTrials = [.. trials];
         foreach (int row in model.Column is null ? [] : rows.GapsOf(model.Column).SelectMany(gap => gap))
         {
@@ -84,14 +94,32 @@ internal abstract class SiteModel
         return products.ToSums();
     }
 
-    /// <summary>Adds the sums of a pair of equations to those of the whole model.</summary>
+    /// <summary>Adds the sums of two runs of coefficients, which begin at these indices, to those of the whole model.</summary>
     public static void AddBlock(LikelihoodSums sums, int one, int other, Vector<double> score, Matrix<double> information)
     {
         int width = sums.Score.Length;
-        var block = information.SubMatrix(one * width, width, other * width, width) + CreateMatrix.DenseOfRowArrays(sums.Information);
-        information.SetSubMatrix(one * width, other * width, block);
-        information.SetSubMatrix(other * width, one * width, block);
-        LikelihoodSums.AddTo(score.AsArray().AsSpan(one * width), 1, sums.Score);
+        var block = information.SubMatrix(one, width, other, width) + CreateMatrix.DenseOfRowArrays(sums.Information);
+        information.SetSubMatrix(one, other, block);
+        information.SetSubMatrix(other, one, block);
+        LikelihoodSums.AddTo(score.AsArray().AsSpan(one), 1, sums.Score);
+    }
+
+    /// <summary>The log-likelihood of some rows if one of their predictors were larger by a shift, up to a constant.</summary>
+    public double LogLikelihoodOf(int[] rows, int equation = 0, double shift = 0)
+    {
+        double sum = 0;
+        foreach (int row in rows)
+        {
+            for (int index = 0; index < _ofRow.Length; index++)
+            {
+                _ofRow[index] = Predictors[index][row];
+            }
+
+            _ofRow[equation] += shift;
+            sum += LogLikelihoodOf(row, _ofRow);
+        }
+
+        return sum;
     }
 
     /// <summary>A row's log-likelihood if it had these predictors, up to a constant.</summary>
