@@ -12,14 +12,12 @@ internal sealed class DelimitedRows : IRowSource
     private readonly string _path;
     private readonly TextContent _text;
     private readonly LineSplitter _splitter;
+    private readonly StrayQuotes _quotes;
     private byte[] _buffer = new byte[256 * 1024];
     private int _start,
         _end,
         _line = 1;
     private bool _isAll;
-
-    /// <summary>The cells of the widest row so far.</summary>
-    private int _width;
 
     public DelimitedRows(DataFile file, Encoding? encoding)
     {
@@ -32,6 +30,7 @@ internal sealed class DelimitedRows : IRowSource
         _line = length > 0 ? 2 : 1;
         separator ??= Separator.Find(_buffer.AsSpan(_start, _end - _start), _isAll);
         _splitter = new LineSplitter(separator.Value);
+        _quotes = new StrayQuotes((char)separator.Value);
         Delimiter = (char)separator.Value;
     }
 
@@ -55,8 +54,12 @@ internal sealed class DelimitedRows : IRowSource
 
             if (length > 0)
             {
-                RefuseStrayQuotes(_buffer.AsSpan(_start, length));
-                _width = Math.Max(_width, row.Count);
+                _quotes.Add(_buffer.AsSpan(_start, length));
+                if (_splitter.InnerLines > 0)
+                {
+                    RefuseStrayQuotes(row.Count);
+                }
+
                 _start += length;
                 _line += 1 + _splitter.InnerLines;
                 return true;
@@ -75,9 +78,9 @@ internal sealed class DelimitedRows : IRowSource
 
     public void Dispose() => _text.Dispose();
 
-    private void RefuseStrayQuotes(ReadOnlySpan<byte> row)
+    private void RefuseStrayQuotes(int width)
     {
-        if (_splitter.InnerLines > 0 && (_splitter.EndsQuoteMidCell || StrayQuotes.EncloseRows(row, Delimiter!.Value, _width)))
+        if (_splitter.EndsQuoteMidCell || _splitter.MultilineCells.Exists(cell => _quotes.EncloseRows(cell, width)))
         {
             int last = _line + _splitter.InnerLines;
             throw new InvalidDataException(

@@ -3,6 +3,11 @@ using System.Text;
 
 namespace DemoFl.Tables;
 
+/// <summary>A quoted cell that spans lines.</summary>
+/// <param name="Column">Its index in the row.</param>
+/// <param name="Text">The bytes between its quotes, as Latin-1.</param>
+internal readonly record struct MultilineCell(int Column, string Text);
+
 /// <summary>
 /// Splits the first row of delimited text into cells, up to LF, CR or CRLF. As in spreadsheets, a quote is special only at the start of a
 /// cell, which may then hold separators, line breaks and doubled quotes.
@@ -17,6 +22,9 @@ internal sealed class LineSplitter(byte separator)
     /// <summary>Number of quoted line breaks in the last row.</summary>
     public int InnerLines { get; private set; }
 
+    /// <summary>The cells of the last row that span lines.</summary>
+    public List<MultilineCell> MultilineCells { get; } = [];
+
     /// <summary>Whether a cell of the last row spans lines, and goes on after its closing quote, which no writer of CSV does.</summary>
     public bool EndsQuoteMidCell { get; private set; }
 
@@ -30,6 +38,7 @@ internal sealed class LineSplitter(byte separator)
     {
         InnerLines = 0;
         EndsQuoteMidCell = false;
+        MultilineCells.Clear();
         int stop = text.IndexOfAny(_stops);
         bool isPlainLine = stop >= 0 && text[stop] is (byte)'\n' or (byte)'\r' && row.IsAllText;
         if (isPlainLine)
@@ -119,7 +128,12 @@ internal sealed class LineSplitter(byte separator)
         var content = text[start..quote];
         InnerLines += content.Count((byte)'\n') + (content.Contains((byte)'\n') ? 0 : content.Count((byte)'\r'));
         var tail = text[(quote + 1)..end].Trim((byte)' ');
-        EndsQuoteMidCell |= !tail.IsEmpty && content.ContainsAny((byte)'\n', (byte)'\r');
+        if (content.ContainsAny((byte)'\n', (byte)'\r'))
+        {
+            EndsQuoteMidCell |= !tail.IsEmpty;
+            MultilineCells.Add(new MultilineCell(row.Count, Encoding.Latin1.GetString(content)));
+        }
+
         row.Add(isDoubled || !tail.IsEmpty ? Unquoted(content, tail) : content);
         return end;
     }
