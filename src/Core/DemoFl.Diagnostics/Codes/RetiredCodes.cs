@@ -46,7 +46,6 @@ internal static class RetiredCodes
         "not-a-sum",
         "opacus-optimizer-missing",
         "order-by-site",
-        "person-column-suspected",
         "propensity-pooled",
         "query-sums-remain",
         "rank-examples-ambiguous",

@@ -157,8 +157,15 @@ internal static class TableCodes
     public static readonly DiagnosticCode PersonColumnAssumed = new(
         "person-column-assumed",
         Owner,
-        "A repeated column has the name, structure or values of a person's identifier, so minimum counts and held-out rows go by it.",
+        "A repeated column has the name or structure of a person's identifier, so minimum counts and held-out rows go by it.",
         "Run `demofl data check` with `--person COLUMN`, or with `--person none` if each row is a different person."
+    );
+
+    public static readonly DiagnosticCode PersonColumnSuspected = new(
+        "person-column-suspected",
+        Owner,
+        "A column has repeated values that look like identifiers, but no other column shows whether they identify persons.",
+        "Repeat the command with `--person COLUMN` or `--person none`. If they identify persons, share no earlier draft of the schema."
     );
 
     public static readonly DiagnosticCode EpsilonPerRow = new(

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text.RegularExpressions;
 
 namespace DemoFl.Tables;
 
@@ -28,15 +29,28 @@ internal readonly record struct SampledCell(ulong Hash, double Number, bool IsWo
     }
 }
 
+/// <summary>How far a table shows that one of its columns identifies persons.</summary>
+internal enum PersonEvidence
+{
+    None,
+
+    /// <summary>The values look like identifiers, and other columns say nothing. That changes no result.</summary>
+    Suspected,
+    Shown,
+}
+
 /// <summary>
 /// Tests whether a column's values group rows as persons do: many small groups, within which several other columns are constant. It
 /// follows only the first groups, and keeps a few rows of each. Not thread-safe.
 /// </summary>
-internal sealed class ColumnGroups(TableReader table, int column)
+internal sealed partial class ColumnGroups(TableReader table, int column)
 {
     private const int MaxGroups = 300;
     private const int MinGroups = 20;
     private const int MinRepeated = 10;
+
+    /// <summary>Fewer values are categories, whatever they look like.</summary>
+    private const int MinIdentifiers = 30;
 
     /// <summary>The largest median size. Larger groups are categories or institutions.</summary>
     private const int MaxRows = 100;
@@ -54,7 +68,26 @@ internal sealed class ColumnGroups(TableReader table, int column)
     private bool _hasDates;
 
     /// <summary>Whether enough has been seen to say that the column holds no persons.</summary>
-    public bool IsRuledOut => _groups.Count == 0 || _hasDates || AreLarge || (SampledRepeats >= MaxGroups && !ArePersons());
+    public bool IsRuledOut =>
+        _groups.Count == 0 || _hasDates || AreLarge || (SampledRepeats >= MaxGroups && Judge() == PersonEvidence.None);
+
+    public string Name => table.Columns[column];
+
+    /// <summary>Whether the values are hashes, or serial numbers with one initial, or their column's name ends like "_id".</summary>
+    public bool LookLikeIdentifiers
+    {
+        get
+        {
+            if (_groups.Count < MinIdentifiers || PersonNames.IsOfThings(Name))
+            {
+                return false;
+            }
+
+            string[] texts = [.. _groups.Values.Select(group => group.Text)];
+            bool areSerials = texts.All(text => SerialNumber().IsMatch(text) && text[0] == texts[0][0]);
+            return areSerials || texts.All(Hash().IsMatch) || PersonNames.EndsLikeIdentifier(Name);
+        }
+    }
 
     /// <summary>The sampled rows that are not the first of their group.</summary>
     private int SampledRepeats => _groups.Values.Sum(group => group.Sample.Count - 1);
@@ -85,37 +118,37 @@ internal sealed class ColumnGroups(TableReader table, int column)
         }
     }
 
-    public bool ArePersons()
+    public PersonEvidence Judge()
     {
         if (_hasDates || AreLarge || _groups.Count < MinGroups || _groups.Values.Count(group => group.Rows > 1) < MinRepeated)
         {
-            return false;
+            return PersonEvidence.None;
         }
 
         var byNumber = _groups.Values.OrderBy(g => g.Sample[0][column].Number);
         Group[] groups = [.. byNumber.ThenBy(g => g.Text, StringComparer.Ordinal)];
         int width = groups[0].Sample[0].Length;
         var others = Enumerable.Range(0, width).Where(other => other != column);
-        if (!others.Any(other => IsConstant(groups, other)))
+        bool areIdentifiers = LookLikeIdentifiers;
+        if (!areIdentifiers && !others.Any(other => IsConstant(groups, other)))
         {
-            return false;
+            return PersonEvidence.None;
         }
 
         var distinct = others.DistinctBy(other => PatternOf(groups, other));
         var roles = distinct.ToLookup(other => RoleOf(groups, other), other => table.Columns[other]);
 
         // A postcode has constant columns too. Its rows differ in sex, birth or age, and a person's do not.
-        string name = table.Columns[column];
         string[] varying = [.. roles[Role.Varying], .. roles[Role.Unrelated]];
-        bool isDoubtful = PersonNames.IsOfThings(name) || roles[Role.Unrelated].Any(PersonNames.IsAge);
+        bool isDoubtful = PersonNames.IsOfThings(Name) || roles[Role.Unrelated].Any(PersonNames.IsAge);
         if (isDoubtful && !roles[Role.Constant].Any(PersonNames.IsLifelong))
         {
-            return false;
+            return PersonEvidence.None;
         }
 
-        if (PersonNames.IsOfMatchedSets(name) || varying.Any(PersonNames.IsLifelong))
+        if (PersonNames.IsOfMatchedSets(Name) || varying.Any(PersonNames.IsLifelong))
         {
-            return false;
+            return PersonEvidence.None;
         }
 
         int constant = roles[Role.Constant].Count();
@@ -123,8 +156,24 @@ internal sealed class ColumnGroups(TableReader table, int column)
 
         // If nothing varies, the rows are mere copies.
         bool areCopies = steady == 0 && varying is [];
-        return constant > 0 && constant + steady >= 2 && !areCopies;
+
+        // The look of an identifier stands in for a second attribute, but never for the first, because diagnosis codes have it too.
+        bool isPlausible = areIdentifiers && !isDoubtful;
+        if (constant > 0 && !areCopies && (constant + steady >= 2 || isPlausible))
+        {
+            return PersonEvidence.Shown;
+        }
+
+        return isPlausible ? PersonEvidence.Suspected : PersonEvidence.None;
     }
+
+    /// <summary>A serial number with a prefix, such as AB-0042.</summary>
+    [GeneratedRegex("^[A-Za-z][A-Za-z0-9_-]*[0-9]{3}$")]
+    private static partial Regex SerialNumber();
+
+    /// <summary>A hash or UUID. A time in nanoseconds has 19 digits.</summary>
+    [GeneratedRegex("^[0-9A-Fa-f-]{20,}$")]
+    private static partial Regex Hash();
 
     /// <summary>Equal for two columns that divide the sampled rows alike, such as a code and its label. They count as one.</summary>
     private string PatternOf(Group[] groups, int other)

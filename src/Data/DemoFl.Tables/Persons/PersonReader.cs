@@ -26,7 +26,6 @@ internal sealed class PersonReader
     private readonly PersonChoice _choice;
     private readonly PersonColumn[] _candidates;
     private readonly PersonSearch? _search;
-    private readonly IdentifierSurvey? _survey;
     private (int Rows, Persons? Persons) _found;
 
     /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
@@ -36,17 +35,35 @@ internal sealed class PersonReader
         _choice = choice;
         _candidates = [.. ColumnsOf(table, choice).Select(column => new PersonColumn(table, column))];
         _search = choice.IsDecided ? null : new PersonSearch(table, choice.Denied);
-        _survey = choice.IsDecided ? null : new IdentifierSurvey(table, choice.Denied);
     }
 
     /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
-    public bool HasCandidates => _candidates.Length > 0 || _search is { IsOpen: true } || _survey is { IsOpen: true };
+    public bool HasCandidates => _candidates.Length > 0 || _search is { IsOpen: true };
 
     /// <summary>The number of rows taken.</summary>
     public int Rows { get; private set; }
 
     /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
-    public IEnumerable<Diagnostic> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : [];
+    public IEnumerable<Diagnostic> Notes()
+    {
+        if (!_choice.IsDecided && Find() is { } persons)
+        {
+            return [Proposal(persons.Column)];
+        }
+
+        // A unique column named patient shows that rows are persons, whereas one named id may number visits.
+        bool isSettled = Identify() is { } unique && PersonNames.IsCertainForSerials(unique.Column);
+        bool namesPersons = _table.Columns.Any(PersonNames.IsCertain);
+        return !isSettled && !namesPersons && _search?.FindSuspect() is { } suspect ? [Suspicion(suspect)] : [];
+    }
+
+    private static Diagnostic Suspicion(string column) =>
+        TableCodes.PersonColumnSuspected.Of(
+            column,
+            $"'{column}' has repeated values that look like identifiers, but each row counts as a different person. If they "
+                + "identify persons, repeat this command with --person and that column, and share no schema that was drafted without it. "
+                + "Otherwise pass --person none."
+        );
 
     private static Diagnostic Proposal(string column) =>
         TableCodes.PersonColumnAssumed.Of(
@@ -60,7 +77,6 @@ internal sealed class PersonReader
     public void Add()
     {
         Rows++;
-        _survey?.Add();
         _search?.Add();
         foreach (var candidate in _candidates)
         {
@@ -83,15 +99,6 @@ internal sealed class PersonReader
     }
 
     private Persons? Choose()
-    {
-        var found = ByNameOrStructure();
-
-        // A unique column named patient shows that rows are persons, whereas one named user_id may number visits.
-        bool isSettled = found is not null && (found.Count < found.Rows || PersonNames.IsCertainForSerials(found.Column));
-        return isSettled ? found : _survey?.Find() ?? found;
-    }
-
-    private Persons? ByNameOrStructure()
     {
         foreach (var candidate in _candidates)
         {

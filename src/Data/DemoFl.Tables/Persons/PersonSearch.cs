@@ -53,9 +53,16 @@ internal sealed class PersonSearch
     /// <summary>The persons by the coarsest such column, which is the patient's and not the admission's; null if there is none.</summary>
     public Persons? Find()
     {
-        var ofPersons = _open.Where(open => !open.Column.HasFractions && open.Groups.ArePersons());
+        var ofPersons = _open.Where(open => !open.Column.HasFractions && open.Groups.Judge() == PersonEvidence.Shown);
         Persons[] found = [.. ofPersons.Select(open => open.Column.ToPersons())];
         return Array.Find(found, persons => persons.Count <= SameGroups * found.Min(other => other.Count));
+    }
+
+    /// <summary>The first column of repeated identifiers that other columns do not contradict; null if there is none.</summary>
+    public string? FindSuspect()
+    {
+        var columns = _open.Where(open => !open.Column.HasFractions).Select(open => open.Groups);
+        return columns.FirstOrDefault(groups => groups.LookLikeIdentifiers && groups.Judge() != PersonEvidence.None)?.Name;
     }
 
     private SampledCell[] ReadCells()

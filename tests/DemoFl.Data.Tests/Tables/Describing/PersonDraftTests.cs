@@ -56,7 +56,7 @@ public sealed class PersonDraftTests : FolderTests
     [InlineData("remark", "\u3000", 100, false)]
     [InlineData("income", "{0}000", 100, false)]
     [InlineData("seen", "19{0:D2}-01-01", 100, false)]
-    public void Describe_AnUnknownName_CountsOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
+    public void Describe_AnUnknownName_IsProposedOnlyForRepeatedIdentifiers(string name, string format, int values, bool isProposed)
     {
         string path = Visits(name, format, values);
         bool Proposes(PersonChoice choice) =>
@@ -66,8 +66,26 @@ public sealed class PersonDraftTests : FolderTests
 
         Assert.Equal(isProposed, Proposes(PersonChoice.Undecided));
         Assert.False(Proposes(PersonChoice.EachRow));
-        Assert.Equal(isProposed ? values : null, Find(path, PersonChoice.Undecided)?.Count);
-        Assert.Null(Find(path, PersonChoice.Undecided with { Denied = [name] }));
+        Assert.False(Proposes(PersonChoice.Undecided with { Denied = [name] }));
+        Assert.Null(Find(path, PersonChoice.Undecided));
+    }
+
+    [Theory]
+    [InlineData("sex", true)]
+    [InlineData("arm", true)]
+    [InlineData("sex", false)]
+    [InlineData("age", false)]
+    public void FindPersons_CodesLikeIdentifiers_CountOnlyWithAConstantAttribute(string attribute, bool isConstant)
+    {
+        var random = new Random(1);
+        int[] drawn = [.. Enumerable.Range(0, 300).Select(_ => random.Next(2))];
+        FormattableString RowOf(int i) => $"C{500 + (i % 40)},{drawn[isConstant ? i % 40 : i]},{random.Next(900)}";
+        string path = Folder.Write("t.csv", Rows.Of($"topography,{attribute},y", 300, RowOf));
+
+        var notes = TableDescription.WithNotes(path, "y", new() { Person = PersonChoice.Undecided }).Notes;
+
+        Assert.Equal(isConstant ? 40 : null, Find(path, PersonChoice.Undecided)?.Count);
+        Assert.Equal(isConstant, notes.Any(note => note.Contains("--person", StringComparison.Ordinal)));
     }
 
     [Theory]
