@@ -60,42 +60,36 @@ internal sealed partial class TableReader
         return _first.Select(row => position < row.Count ? CellText.Of(row[position]).Trim() : "");
     }
 
-    /// <summary>A cell such as 1.250 in a column of text, if its point may as well separate thousands; otherwise null.</summary>
+    /// <summary>A cell such as 1.250 that is read with a decimal point, although nothing shows the mark; null if there is none.</summary>
+    internal string? AmbiguousNumber(int column)
+    {
+        var cells = AmbiguousCells(column).Select(cell => cell.Text);
+        return _numbers[column].AssumesPoint ? cells.FirstOrDefault(cell => cell.Contains('.', StringComparison.Ordinal)) : null;
+    }
+
+    /// <summary>Takes the decimal mark under which most ambiguous cells are allowed, unless that holds for both or for neither.</summary>
+    internal void SettleMark(int column, Func<double, bool> isAllowed)
+    {
+        var cells = AmbiguousCells(column).ToList();
+        bool fitsPoint = 2 * cells.Count(cell => isAllowed(cell.WithPoint)) > cells.Count;
+        bool fitsComma = 2 * cells.Count(cell => isAllowed(cell.WithComma)) > cells.Count;
+        if (fitsPoint != fitsComma)
+        {
+            _numbers[column].Mark = fitsPoint ? DecimalMark.Point : DecimalMark.Comma;
+        }
+    }
+
+    /// <summary>Whether anything suggests that the point of an <see cref="AmbiguousNumber"/> separates thousands.</summary>
     /// <param name="column">The column.</param>
     /// <param name="maximum">The largest value that a schema allows, or null.</param>
-    internal string? AmbiguousNumber(int column, double? maximum)
+    internal bool SuggestsThousands(int column, double? maximum)
     {
-        if (!_numbers[column].AssumesPoint)
-        {
-            return null;
-        }
-
-        int position = _columns.Positions[column];
-        List<(string Cell, string Digits)> withPoint = [];
-        bool hasIntegers = false;
-        foreach (var (cell, row) in Preview(column).Zip(_first))
-        {
-            bool isTyped = position < row.Count && (row.TryGetNumber(position, out _) || row.IsDecimal(position));
-            if (isTyped || !cell.Contains('.', StringComparison.Ordinal))
-            {
-                hasIntegers |= int.TryParse(cell, CultureInfo.InvariantCulture, out int integer) && integer > 0;
-                continue;
-            }
-
-            string digits = QuantityText.Read(cell) is { IsDuration: false } quantity ? quantity.Digits : cell;
-            if (NumberParser.Read(digits)?.WithComma is { } asThousands)
-            {
-                withPoint.Add((cell, asThousands));
-            }
-        }
-
         // Commas between the cells speak for decimal points, unless the column speaks against them. A program that writes 980 for
         // 980.000 writes 1.25 for 1.250.
-        bool isPadded = hasIntegers && withPoint.Exists(number => number.Digits.EndsWith('0'));
-        var thousands = withPoint.Select(number => double.Parse(number.Digits, CultureInfo.InvariantCulture));
-        bool fitsAsThousands = thousands.All(value => Math.Abs(value) <= maximum);
-        bool isOpen = _source.Delimiter != ',' || isPadded || fitsAsThousands;
-        return isOpen && withPoint is [var first, ..] ? first.Cell : null;
+        double[] thousands = [.. AmbiguousCells(column).Select(cell => Math.Abs(cell.WithComma))];
+        bool hasIntegers = Preview(column).Any(cell => int.TryParse(cell, CultureInfo.InvariantCulture, out int integer) && integer > 0);
+        bool isPadded = hasIntegers && thousands.Any(value => value % 10 == 0);
+        return _source.Delimiter != ',' || isPadded || thousands.Any(value => value <= maximum);
     }
 
     /// <summary>The number of rows read so far.</summary>
@@ -176,6 +170,33 @@ internal sealed partial class TableReader
                 $"{Path}:{line}: the header has two rows; join them into one, with a name of its own for each column."
             )
             : null;
+
+    /// <summary>The cells that were read ahead and have two values, while the column's decimal mark is unknown.</summary>
+    private IEnumerable<(string Text, double WithPoint, double WithComma)> AmbiguousCells(int column)
+    {
+        if (_numbers[column].Mark != DecimalMark.Unknown)
+        {
+            yield break;
+        }
+
+        int position = _columns.Positions[column];
+        foreach (var (cell, row) in Preview(column).Zip(_first))
+        {
+            if (!cell.ContainsAny('.', ',') || row.TryGetNumber(position, out _) || row.IsDecimal(position))
+            {
+                continue;
+            }
+
+            var quantity = QuantityText.Read(cell) is { IsDuration: false } read ? read : null;
+            int sign = quantity is { IsNegative: true } ? -1 : 1;
+            if (NumberParser.Read(quantity?.Digits ?? cell) is { WithPoint: { } point, WithComma: { } comma })
+            {
+                yield return (cell, sign * Invariant(point), sign * Invariant(comma));
+            }
+        }
+
+        static double Invariant(string digits) => double.Parse(digits, CultureInfo.InvariantCulture);
+    }
 
     private NumberParseResult ParseCell<T>(int column, out T value)
         where T : struct, INumberBase<T> =>

@@ -77,8 +77,8 @@ internal static class TableCodes
     public static readonly DiagnosticCode DecimalMarkAssumed = new(
         "decimal-mark-assumed",
         Owner,
-        "`data describe` or `data check` cannot tell whether a number such as 1.250 has a decimal point. Jobs and predictions refuse the "
-            + "table until you say so.",
+        "`data describe` or `data check` cannot tell whether a number such as 1.250 has a decimal point. Unless the schema's bounds "
+            + "decide, jobs and predictions refuse the table. Between commas they read 1.25 if nothing suggests thousands.",
         "If the point separates thousands, append `,decimal=comma` to the table's path, and otherwise `,decimal=point`."
     );
 

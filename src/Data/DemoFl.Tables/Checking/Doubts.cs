@@ -44,11 +44,11 @@ internal static class Doubts
     }
 
     /// <summary>A warning if nothing shows whether the column's 1.250 has a decimal point. Call it before reading a row.</summary>
-    public static Diagnostic? OfMark(TableReader table, int column, double? maximum = null) =>
-        table.AmbiguousNumber(column, maximum) is { } cell
+    public static Diagnostic? OfMark(TableReader table, int column) =>
+        table.AmbiguousNumber(column) is { } cell
             ? TableCodes.DecimalMarkAssumed.Of(
                 table.Columns[column],
-                $"'{table.Columns[column]}' has '{cell}', read with a decimal point here, and refused by a job. "
+                $"'{table.Columns[column]}' has '{cell}', read with a decimal point. "
                     + "If the point separates thousands, append ,decimal=comma to the path, and otherwise ,decimal=point."
             )
             : null;

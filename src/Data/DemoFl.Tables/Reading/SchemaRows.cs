@@ -277,20 +277,8 @@ public sealed class SchemaRows : IDisposable
     internal ColumnReading? ReadingOf(int field) => _columns.ReadingOf(field);
 
     /// <summary>Sentences about decimal marks that are assumed. Call it before reading a row.</summary>
-    internal IEnumerable<Diagnostic> MarkNotes()
-    {
-        for (int field = 0; field < _parsers.Length; field++)
-        {
-            int column = _columns[field];
-
-            // Under differential privacy, a bound that the analyst has chosen must not be compared with the rows.
-            double? maximum = Clamps || MappingOf(field).Converts ? null : Schema.Fields[field].Maximum;
-            if (_parsers[field] is NumberCells && Doubts.OfMark(_table, column, maximum) is { } note)
-            {
-                yield return note;
-            }
-        }
-    }
+    internal IEnumerable<Diagnostic> MarkNotes() =>
+        SettleMarks().Select(field => Doubts.OfMark(_table, _columns[field])).OfType<Diagnostic>();
 
     /// <summary>A field's column index; -1 if absent.</summary>
     /// <exception cref="InvalidDataException">The mapping names an unknown column.</exception>
@@ -395,16 +383,36 @@ public sealed class SchemaRows : IDisposable
         return true;
     }
 
+    /// <summary>Lets the schema's bounds decide decimal marks, and returns the fields in which a point is still only assumed.</summary>
+    private int[] SettleMarks()
+    {
+        int[] numbers = [.. Enumerable.Range(0, _parsers.Length).Where(field => _parsers[field] is NumberCells)];
+        foreach (int field in numbers.Where(HasComparableBounds))
+        {
+            _table.SettleMark(_columns[field], value => !IsOutOfBounds(Schema.Fields[field], value));
+        }
+
+        return Array.FindAll(numbers, field => _table.AmbiguousNumber(_columns[field]) is not null);
+    }
+
+    /// <summary>Under differential privacy, a bound that the analyst has chosen must not be compared with the rows.</summary>
+    private bool HasComparableBounds(int field) => !Clamps && !MappingOf(field).Converts;
+
+    private bool SuggestsThousands(int field) =>
+        _table.SuggestsThousands(_columns[field], HasComparableBounds(field) ? Schema.Fields[field].Maximum : null);
+
     /// <summary>A silent reading without a survey makes no result, and lets the owner check a table whose mark is still open.</summary>
     private void RequireKnownMarks()
     {
-        if ((!Warns && _survey is null) || MarkNotes().FirstOrDefault() is not { } assumed)
+        int[] open = Array.FindAll(SettleMarks(), SuggestsThousands);
+        if ((!Warns && _survey is null) || open is [])
         {
             return;
         }
 
+        string column = _table.Columns[_columns[open[0]]];
         throw new MisfitException(
-            $"{_table.Path}: nothing shows whether the points in '{Misfit.Shown(assumed.Subject)}' separate decimals or thousands. "
+            $"{_table.Path}: nothing shows whether the points in '{Misfit.Shown(column)}' separate decimals or thousands. "
                 + "Append ,decimal=point to the path for decimals, or ,decimal=comma for thousands."
         )
         {

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace DemoFl.Tables.Tests.Values;
 
 /// <summary>A node tells its owner of values and settings that are valid, but probably not meant.</summary>
@@ -47,28 +45,48 @@ public sealed class DoubtTests : ValueTests
     }
 
     [Theory]
-    [InlineData(';', "45.250|52.300", 100, true)]
-    [InlineData('\t', "45.250|52.300", 100, true)]
-    [InlineData(',', "45.250|52.300", 100_000, true)]
-    [InlineData(',', "980|1.250", 1_000, true)]
-    [InlineData(',', "45.250|52.300", 100, false)]
-    [InlineData(',', "2|1.125", 100, false)]
-    public void Read_APointThatMaySeparateThousands_IsRefusedOrSilent(char separator, string cells, int maximum, bool isRefused)
+    [InlineData(';', "45.250|52.300", 100_000)]
+    [InlineData('\t', "45.250|52.300", null)]
+    [InlineData(',', "45.250|52.300", 100_000)]
+    [InlineData(',', "980|1.250", null)]
+    public void Read_APointThatMaySeparateThousands_IsRefused(char separator, string cells, int? maximum)
     {
-        string[] written = cells.Split('|');
-        string path = Folder.Write("t.csv", Rows.Of($"x{separator}y", 2, i => $"{written[i]}{separator}{i}"));
-        var schema = Schema($"'type': 'number', 'constraints': {{'maximum': {maximum} }}");
+        string path = Numbers(separator, cells);
+        var schema = Bounded(0, maximum);
 
-        Assert.Equal(isRefused, TableCheck.Of(path, schema).Notes.Any(note => note.Contains("decimal=", StringComparison.Ordinal)));
-        if (isRefused)
-        {
-            Assert.Contains("decimal=comma", Assert.Throws<MisfitException>(() => Read(path, schema)).Message, StringComparison.Ordinal);
-        }
-        else
-        {
-            Assert.Equal(written.Select(cell => double.Parse(cell, CultureInfo.InvariantCulture)), Read(path, schema));
-        }
+        Assert.True(AsksForMark(TableCheck.Of(path, schema).Notes));
+        Assert.Contains("decimal=comma", Assert.Throws<MisfitException>(() => Read(path, schema)).Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Read_APointBetweenCommasThatNothingDecides_IsDecimalAndTheOwnerIsAsked()
+    {
+        string path = Numbers(',', "45.300|52.100");
+
+        Assert.Equal([45.3, 52.1], Read(path, Bounded(0, null)));
+        Assert.True(AsksForMark(TableCheck.Of(path, Bounded(0, null)).Notes));
+        Assert.True(AsksForMark(TableDescription.WithNotes(path, "y", new()).Notes));
+    }
+
+    [Theory]
+    [InlineData('\t', "1.005|1.030", 1, 1.1, 1.005, 1.03)]
+    [InlineData(';', "45.250|52.300", 0, 100, 45.25, 52.3)]
+    [InlineData(';', "2|1.125", 0, 100, 2, 1.125)]
+    [InlineData(';', "1,005|1,030", 1, 1.1, 1.005, 1.03)]
+    [InlineData(',', "45.250|52.300", 0, 100, 45.25, 52.3)]
+    [InlineData(',', "45.300|52.100", 1_000, 100_000, 45_300, 52_100)]
+    [InlineData('|', "-45.300|-52.100", -100_000, -1_000, -45_300, -52_100)]
+    public void Read_BoundsRuleOutOneMark_TakesTheOther(char separator, string cells, double low, double high, params double[] expected)
+    {
+        string path = Numbers(separator, cells);
+
+        Assert.Equal(expected, Read(path, Bounded(low, high)));
+        Assert.False(AsksForMark(TableCheck.Of(path, Bounded(low, high)).Notes));
+    }
+
+    [Fact]
+    public void Read_OneOutlierAmongThousands_DoesNotMakeThemDecimals() =>
+        Assert.Throws<MisfitException>(() => Read(Numbers(',', "45.300|52.100|120.500"), Bounded(0, 100_000)));
 
     [Fact]
     public void Read_TwoDigitYearInTheNearFuture_Warns()
@@ -123,6 +141,17 @@ public sealed class DoubtTests : ValueTests
     [InlineData("Host=localhost:5433,127.0.0.1,::1,/run/postgresql", false)]
     public void Connection_ToAnotherMachineWithoutSslMode_IsUnverified(string connection, bool expected) =>
         Assert.Equal(expected, PostgresSession.IsUnverified(connection));
+
+    private static bool AsksForMark(IEnumerable<string> notes) => notes.Any(note => note.Contains("decimal=", StringComparison.Ordinal));
+
+    private static TableSchema Bounded(double minimum, double? maximum) =>
+        new([new SchemaField("x", FieldType.Number) { Minimum = minimum, Maximum = maximum }], null, null);
+
+    private string Numbers(char separator, string cells)
+    {
+        string[] written = cells.Split('|');
+        return Folder.Write("t.csv", Rows.Of($"x{separator}y", written.Length, i => $"{written[i]}{separator}{i}"));
+    }
 
     private static int Count(SchemaRows rows)
     {
