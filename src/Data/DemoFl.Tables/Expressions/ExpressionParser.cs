@@ -118,10 +118,8 @@ internal sealed partial class ExpressionParser
     {
         if (_text.Length > MaxLength)
         {
-            throw new ExpressionException(
-                _text,
-                $"it is longer than {MaxLength} characters; in a formula, a dot stands for all other columns"
-            );
+            string hint = _text.Contains('~', StringComparison.Ordinal) ? "; in a formula, a dot stands for all other columns" : "";
+            throw new ExpressionException(_text, $"it is longer than {MaxLength} characters{hint}");
         }
 
         return ListUntil("", _ => IsDefinition() ? Definition() : Expression(1));

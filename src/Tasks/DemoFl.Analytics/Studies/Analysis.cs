@@ -159,6 +159,12 @@ internal abstract class Analysis
     /// <exception cref="ExpressionException">They are too many, or one is negative.</exception>
     public double[] TimesOf(string? list)
     {
+        if (list is { Length: > ExpressionParser.MaxLength })
+        {
+            string limits = $"{SurvivalAnalysis.MaxTimes} times, in at most {ExpressionParser.MaxLength} characters";
+            throw new ExpressionException(list, $"list at most {limits}");
+        }
+
         var items = list is null ? [] : ExpressionParser.ParseList(list).SelectMany(item => item.Items);
         double[] times = [.. items.Select(Scope.Constant).Distinct().Order()];
         return times is [< 0, ..] or { Length: > SurvivalAnalysis.MaxTimes }
