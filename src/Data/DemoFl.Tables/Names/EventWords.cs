@@ -61,17 +61,6 @@ internal static class EventWords
         return stated ?? BesideCensored(one, other) ?? BesideNegated(one, other);
     }
 
-    /// <summary>Whether a category clearly stands for the rows without any event, as "alive", "censored" and "no" do.</summary>
-    public static bool NamesNoEvent(string category)
-    {
-        string[] words = [.. NameWords.Of(category)];
-        int[] signs = [Vital.SignOf(words), Outcomes.SignOf(words), AnswerOf(category)];
-        return signs.Contains(-1) && !signs.Contains(1);
-    }
-
-    /// <summary>Whether a category clearly stands for death, after which no other event can follow.</summary>
-    public static bool NamesDeath(string category) => Vital.SignOf([.. NameWords.Of(category)]) > 0;
-
     /// <summary>Whether a column's name says that it flags censored rows, as CDISC's CNSR and "alive_at_end" do.</summary>
     public static bool NamesCensoring(string column)
     {

@@ -6,8 +6,11 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Refuses a question that would misread a site's columns in a way that the schema does not show.</summary>
 internal static class SiteValueCheck
 {
+    /// <param name="study">The question.</param>
+    /// <param name="table">The site's columns.</param>
+    /// <param name="minRows">The fewest persons on whom a refusal may depend.</param>
     /// <exception cref="NoAnswerException">The result would be wrong.</exception>
-    public static void Require(Study study, OwnerTable table)
+    public static void Require(Study study, OwnerTable table, int minRows)
     {
         var analysis = study.Analysis;
         var used = analysis.Variables.Concat(analysis.Propensity?.Model.Variables ?? []);
@@ -19,7 +22,7 @@ internal static class SiteValueCheck
 
         if (analysis.Survival is not null)
         {
-            OtherCauses.RequireDeclared(analysis.Question, table);
+            OtherCauses.RequireDeclared(analysis.Question, table, minRows);
         }
     }
 }

@@ -91,6 +91,20 @@ public sealed class MissingRowsTests : InMemoryFolderTests
         Assert.Matches($"{Refusal}.*%in% TRUE", refusal);
     }
 
+    [Theory]
+    [InlineData("discharged alive")]
+    [InlineData("non-relapse mortality")]
+    public async Task Ask_BlanksBesideAnOutcomeWithAHarmlessWord_AreRefused(string label)
+    {
+        string Renamed(string text) => text.Replace("alive", label, StringComparison.Ordinal);
+        string[][] tables = [.. Enumerable.Range(1, 3).Select(seed => Array.ConvertAll(TableOf(seed), Renamed))];
+        var sites = new Hospitals(Folder, Renamed(Schema), [.. tables]) { IsAudited = true };
+
+        string refusal = await sites.RefusalAsync("cox | formula=Surv(days, status == 'dead') ~ arm | level=audited");
+
+        Assert.Matches($"{Refusal}.*%in% TRUE", refusal);
+    }
+
     [Fact]
     public async Task Result_StoredWithAWarning_KeepsItsNumbersAndTheWarning()
     {

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Analytics.Tests.Levels;
 using DemoFl.Jobs;
 using DemoFl.Reporting;
@@ -37,6 +38,67 @@ public sealed class SurvivalMeaningTests : InMemoryFolderTests
     [InlineData("cox | formula=Surv(days, status == 'relapse') ~ arm | at=arm", "status == \"death\"")]
     public void Make_ACategoryIsNeitherCompetingNorCensoring_IsRefused(string job, string category) =>
         Assert.Contains($"rows with {category} would count as censored", RefusalOf(job), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("censored|non-relapse mortality|relapse", "non-relapse mortality")]
+    [InlineData("censored|discharged alive|relapse", "discharged alive")]
+    [InlineData("ongoing|live birth|relapse", "live birth")]
+    [InlineData("mortality|relapse", "mortality")]
+    public void Make_AnOutcomeWithAHarmlessWord_IsRefused(string categories, string refused)
+    {
+        string listed = string.Join("\", \"", categories.Split('|'));
+        string schema = Schema.Replace("censored\", \"death\", \"relapse", listed, StringComparison.Ordinal);
+        var question = new StudyQuestion("survival", schema, IsStrict: false, 10) { Formula = "Surv(days, status == 'relapse') ~ 1" };
+
+        var refusal = Assert.ThrowsAny<FormatException>(() => OtherCauses.RequireDeclared(Analysis.Of(question)));
+
+        Assert.Contains($"rows with status == \"{refused}\" would count as censored", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(9, false)]
+    [InlineData(10, true)]
+    public async Task Ask_AnUndeclaredCode_IsRefusedOnlyIfTenPersonsHaveIt(int persons, bool isRefused)
+    {
+        Sites.Rows[1].AddRange(Enumerable.Range(1, persons).Select(days => $"drug,50,{days},censored,0,1,false,,alive,7,,"));
+
+        var refusal = await Record.ExceptionAsync(() =>
+            AskAsync("survival | formula=Surv(days, cause_code %in% 1) ~ 1 | censoring=cause_code != 7")
+        );
+
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
+    [Fact]
+    public async Task Ask_TheEventsCodeIsRareAtEverySite_TheOtherCodesAreStillJudged()
+    {
+        Sites.Rows.ForEach(rows => rows.RemoveAll(row => row.Contains("relapse", StringComparison.Ordinal)));
+        Sites.Rows.ForEach(rows => rows.AddRange(Enumerable.Range(1, 8).Select(days => $"drug,50,{days},relapse,2,2,true,,alive,2,,")));
+
+        string refusal = await Sites.RefusalAsync("survival | formula=Surv(days, code == 2) ~ 1 | level=audited");
+
+        Assert.Contains("'code' has further codes", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void TermsOf_AQuestionWithCensoring_NameIt()
+    {
+        var question = new StudyQuestion("survival", Schema, IsStrict: true, 10) { Censoring = "code != 7" };
+
+        Assert.Contains("censoring: code != 7\n", Cohort.TermsOf(question), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("survival | formula=Surv(days, ended) ~ 1 | times=LONG", "list at most 100 times, in at most 2000 characters.")]
+    [InlineData("survival | formula=Surv(days, ended) ~ 1 | where=age in [LONG]", "longer than 2000 characters.")]
+    [InlineData("cox | formula=Surv(days, ended) ~ I(age in [LONG])", "a dot stands for all other columns.")]
+    public void Make_AnOverlongKey_NamesItsOwnLimit(string job, string end)
+    {
+        string numbers = string.Join(',', Enumerable.Range(1, 2_000));
+
+        Assert.EndsWith(end, RefusalOf(job.Replace("LONG", numbers, StringComparison.Ordinal)), StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("survival | formula=Surv(days, code == 2) ~ 1", "code")]

@@ -119,9 +119,10 @@ internal sealed class Cohort
             ("step", question.Step),
             ("times", question.Times),
             ("competing", question.Competing),
+            ("censoring", question.Censoring),
             ("schema", Hash256.Of(Encoding.UTF8.GetBytes(question.Schema)).ToString()),
         ];
-        if (question is { Where: null, Derive: null, Step: null, Times: null, Competing: null })
+        if (question is { Where: null, Derive: null, Step: null, Times: null, Competing: null, Censoring: null })
         {
             return null;
         }

@@ -181,7 +181,10 @@ internal sealed class MissingRows(Study study)
     {
         var column = study.Analysis.Schema.Fields[field];
         bool isSurvival = study.Analysis.Survival is not null;
-        bool hasWords = study.State.Notes?.ElementAtOrDefault(field)?.Event is not null || column.Levels.Any(EventWords.NamesNoEvent);
+
+        // Both "died" and "discharged alive" end a stay, so a blank beside them may be a patient who is still at risk.
+        bool isYesOrNo = !isSurvival && study.State.Notes?.ElementAtOrDefault(field)?.Event is not null;
+        bool hasWords = isYesOrNo || column.Levels.Any(level => AtRiskLabels.Includes(level, column.Levels));
         return column.Type switch
         {
             FieldType.Category when hasWords => double.PositiveInfinity,

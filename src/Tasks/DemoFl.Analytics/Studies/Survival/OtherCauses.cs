@@ -11,7 +11,7 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal sealed class OtherCauses
 {
-    /// <summary>More values of a number are not judged one by one, because a refusal could then tell of one person's.</summary>
+    /// <summary>The most frequent values of a number that are judged one by one.</summary>
     private const int MaxCodes = 10;
 
     private const int NamesShown = 5;
@@ -75,10 +75,11 @@ internal sealed class OtherCauses
     }
 
     /// <summary>
-    /// Judges the codes in a site's whole columns. The filter selects no rows for this, so a refusal cannot be aimed at a person.
+    /// Judges the codes in a site's whole columns. The filter selects no rows for this, and a code of fewer than
+    /// <paramref name="minRows"/> persons is ignored, so a refusal cannot be aimed at a person.
     /// </summary>
     /// <exception cref="NoAnswerException">One is declared neither as competing nor as censoring.</exception>
-    public static void RequireDeclared(StudyQuestion question, OwnerTable table)
+    public static void RequireDeclared(StudyQuestion question, OwnerTable table, int minRows)
     {
         // The conditions that are bound here count no rows, so they stay out of the scope from which a site logs its sets.
         if (Of(Analysis.Of(question)) is not { } causes)
@@ -90,13 +91,16 @@ internal sealed class OtherCauses
         int[] numbers = [.. causes.Fields.Where(field => causes._schema.Fields[field].IsNumeric)];
         foreach (int field in numbers)
         {
-            var known = table[field].Where(value => !double.IsNaN(value));
-            double[] codes = [.. known.Distinct().Take(MaxCodes + 1).Order()];
-            if (codes.Length is > 0 and <= MaxCodes && Array.TrueForAll(codes, double.IsInteger))
+            double[] column = table[field];
+            var byCode = table.All.Where(row => !double.IsNaN(column[row])).GroupBy(row => column[row]);
+            var ranked = byCode.OrderByDescending(rows => rows.Count()).ToList();
+            bool hasManyCodes = AreEnough(ranked.Skip(MaxCodes).SelectMany(rows => rows));
+            double[] codes = [.. ranked.Take(MaxCodes).Where(AreEnough).Select(rows => rows.Key)];
+            if (!hasManyCodes && codes is not [] && Array.TrueForAll(codes, double.IsInteger))
             {
                 values[field] = codes;
             }
-            else if (codes.Length > MaxCodes && causes._censoring is [] && causes.SelectsCodesOf(field))
+            else if (hasManyCodes && causes._censoring is [] && causes.SelectsCodesOf(field))
             {
                 throw causes.RefusalOfCodes(field);
             }
@@ -106,6 +110,8 @@ internal sealed class OtherCauses
         {
             throw causes.RefusalOfCodes(first.Field);
         }
+
+        bool AreEnough(IEnumerable<int> rows) => (table.Persons?.CountIn(rows, minRows) ?? rows.Count()) >= Math.Max(1, minRows);
     }
 
     /// <summary>Null if the result does not depend on why a row is without the event.</summary>
@@ -131,8 +137,9 @@ internal sealed class OtherCauses
         double[][] rows = SyntheticRows.Of(_schema, ReadFields, values);
         Outcome[] all = [.. values.SelectMany(column => column.Value, (column, value) => new Outcome(column.Key, value))];
 
-        // A plain column has only the event and its absence. Without any event, the rows have missed one of its constants.
-        if (_outcome.Event.Column is not null || !all.Any(outcome => RowsWith(outcome).Any(IsEvent)))
+        // A plain column has only the event and its absence. Without any event, the rows have missed a constant of another column.
+        bool missesEvent = Fields.Count() > 1 && !all.Any(outcome => RowsWith(outcome).Any(IsEvent));
+        if (_outcome.Event.Column is not null || missesEvent)
         {
             return [];
         }
@@ -141,13 +148,13 @@ internal sealed class OtherCauses
 
         // With %in%, the blanks may be the censored rows.
         bool areBlanksCensored = values.Keys.Any(IsBlankCensored);
-        if (censored is [var only] && _censoring is [] && !areBlanksCensored)
+        if (censored is [var only] && IsCode(only) && _censoring is [] && !areBlanksCensored)
         {
-            // Some value has to stand for the rows that are still at risk.
-            return EventWords.NamesDeath(LabelOf(only)) ? censored : [];
+            // Some code has to stand for the rows that are still at risk.
+            return [];
         }
 
-        return Array.FindAll(censored, outcome => !NamesNoEvent(outcome));
+        return Array.FindAll(censored, outcome => !IsAtRisk(outcome));
 
         bool IsBlankCensored(int field) => RowsWith(new(field, double.NaN)).All(row => _outcome.Event.Evaluate(row) == 0);
 
@@ -180,8 +187,19 @@ internal sealed class OtherCauses
 
     private bool PassesFilter(double[] row) => _filters.All(condition => condition.Evaluate(row) == 1);
 
-    private bool NamesNoEvent(Outcome outcome) =>
-        _schema.Fields[outcome.Field].Type == FieldType.Category ? EventWords.NamesNoEvent(LabelOf(outcome)) : outcome.Value == 0;
+    private bool IsAtRisk(Outcome outcome)
+    {
+        var field = _schema.Fields[outcome.Field];
+        return field.Type == FieldType.Category ? AtRiskLabels.Includes(LabelOf(outcome), field.Levels) : outcome.Value == 0;
+    }
+
+    /// <summary>Whether the value is a number, a flag or a single letter, and so has no words that could name an outcome.</summary>
+    private bool IsCode(Outcome outcome)
+    {
+        string label = LabelOf(outcome);
+        bool hasWords = label.Any(char.IsLetter) && !(label is [var letter] && char.IsAscii(letter));
+        return _schema.Fields[outcome.Field].Type != FieldType.Category || !hasWords;
+    }
 
     private string LabelOf(Outcome outcome) =>
         _schema.Fields[outcome.Field] is { HasLevels: true } field ? field.Levels[(int)outcome.Value] : "";
