@@ -71,11 +71,11 @@ public sealed class DoubtTests : ValueTests
     [Theory]
     [InlineData('\t', "1.005|1.030", 1, 1.1, 1.005, 1.03)]
     [InlineData(';', "45.250|52.300", 0, 100, 45.25, 52.3)]
-    [InlineData(';', "2|1.125", 0, 100, 2, 1.125)]
+    [InlineData(';', "2|1.125", 0, 100, 2.0, 1.125)]
     [InlineData(';', "1,005|1,030", 1, 1.1, 1.005, 1.03)]
     [InlineData(',', "45.250|52.300", 0, 100, 45.25, 52.3)]
-    [InlineData(',', "45.300|52.100", 1_000, 100_000, 45_300, 52_100)]
-    [InlineData('|', "-45.300|-52.100", -100_000, -1_000, -45_300, -52_100)]
+    [InlineData(',', "45.300|52.100", 1_000, 100_000, 45_300.0, 52_100.0)]
+    [InlineData('|', "-45.300|-52.100", -100_000, -1_000, -45_300.0, -52_100.0)]
     public void Read_BoundsRuleOutOneMark_TakesTheOther(char separator, string cells, double low, double high, params double[] expected)
     {
         string path = Numbers(separator, cells);

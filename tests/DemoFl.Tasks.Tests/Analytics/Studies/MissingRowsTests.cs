@@ -86,7 +86,9 @@ public sealed class MissingRowsTests : InMemoryFolderTests
     {
         Sites.Rows.ForEach(rows => rows.RemoveAll(row => row.Contains("false", StringComparison.Ordinal) && row[2] != '1'));
 
-        string refusal = await Sites.RefusalAsync("survival | formula=Surv(days, cause == 'heart') ~ 1 | level=audited");
+        string refusal = await Sites.RefusalAsync(
+            "survival | formula=Surv(days, cause == 'heart') ~ 1 | censoring=cause == 'tumour' | level=audited"
+        );
 
         Assert.Matches($"{Refusal}.*%in% TRUE", refusal);
     }
