@@ -14,7 +14,8 @@ internal static partial class AtRiskLabels
         + "|(no|without) (evidence of )?(disease|relapse|recurrence|progression)|ned|alive with disease|alive and well|healthy|absent"
         + "|lost( to (follow ?up|fu))?|loss to follow ?up|ltfu|withdrew consent|consent withdrawn|retained"
         + "|end of (study|follow ?up)|study end|last (contact|follow ?up)"
-        + "|zensiert|lebend|lebt|überlebt|kein ereignis|censuré|vivante?|perdu de vue|censurado|viv[oa]|levend|levande|żyje|жив|生存|存活";
+        + "|zensiert|lebend|lebt|überlebt|kein ereignis|censuré|vivante?|perdu de vue|censurado|viv[oa]"
+        + "|levend|levande|żyje|жив|生存|存活";
 
     /// <summary>Whether one of a column's categories is such a label, or denies another, as "no stroke" does beside "stroke".</summary>
     public static bool Includes(string category, IEnumerable<string> categories)

@@ -55,7 +55,8 @@ internal sealed partial class StrayQuotes(char separator)
         string[] closing = CellsOf(lines[^1]);
         int after = width - cell.Column - 1;
         bool areWhole = opening.Length > after && closing.Length > cell.Column;
-        return rows >= DecisiveRows || (areWhole && FitColumns([.. closing[..cell.Column], "", .. opening[^after..]]));
+        string[] joined = areWhole ? [.. closing[..cell.Column], "", .. opening[^after..]] : [];
+        return rows >= DecisiveRows || FitColumns(joined);
     }
 
     /// <summary>Equal for all numbers, and for cells that differ only in their digits, as dates and serial numbers do.</summary>

@@ -111,7 +111,11 @@ internal sealed class OtherCauses
             throw causes.RefusalOfCodes(first.Field);
         }
 
-        bool AreEnough(IEnumerable<int> rows) => (table.Persons?.CountIn(rows, minRows) ?? rows.Count()) >= Math.Max(1, minRows);
+        bool AreEnough(IEnumerable<int> rows)
+        {
+            int persons = table.Persons?.CountIn(rows) ?? rows.Count();
+            return persons > 0 && persons >= minRows;
+        }
     }
 
     /// <summary>Null if the result does not depend on why a row is without the event.</summary>
