@@ -23,7 +23,7 @@ public sealed class SubmittedExpressionTests : FolderTests
             "task=table-one | level=audited | where=@ | derive=d = (@) | complete=days, @ | by=@ | columns=days, @",
             "task=survival | level=audited | formula=Surv(days, died) ~ 1 | competing=@",
             "task=regression | level=audited | formula=days ~ died | weights=1 + (@)",
-            "task=cox | level=audited | formula=Surv(days, died) ~ (@) | propensity=(@) ~ days",
+            "task=cox | level=audited | formula=Surv(days, died) ~ (@) | propensity=(@) ~ arm",
             "task=validate | level=audited | score=days + (@) | score-type=points | outcome=@",
             "task=study | where=@ | questions={q: {task: table-one, by: \"@\", columns: [days, \"@\"]}}",
         ];
