@@ -111,7 +111,10 @@ internal static class ImputationScenarios
             Keys = q => q with { Propensity = "b ~ x + z" },
         },
         ["logistic, with a skewed column"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Exp(c.Normal((0.3 * z) - 0.3, 0.7)))),
-        ["logistic, with two close columns"] = new("died ~ x + z", [("x", 1.5), ("z", -0.5)], Panel) { Keys = q => q with { Impute = "w" } },
+        ["logistic, with two close columns"] = new("died ~ x + z", [("x", 1.5), ("z", -0.5)], Panel)
+        {
+            Keys = q => q with { Impute = "w" },
+        },
         ["logistic, with many zeros"] = new("died ~ x + z", Plain, c => Logistic(c, z => Math.Pow(Math.Max(0, c.Normal(z / 2)), 1.5))),
         ["logistic, with a patient's value"] = new("died ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: true)),
         ["binomial, with trials"] = OfFamily("binomial", "cbind(y, w - y) ~ x + z", Plain, Trials),

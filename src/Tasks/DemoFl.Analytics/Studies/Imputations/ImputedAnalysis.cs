@@ -115,7 +115,8 @@ internal static class ImputedAnalysis
             + $"imputation over all sites, from the analysis model{auxiliary} and a model of each column given the other covariates, "
             + "with a random intercept for each site";
 
-        static string NameOf(IncompleteColumn column) => $"{column.Source.Name}{(column.IsOfUnits ? " (once for each person or group)" : "")}";
+        static string NameOf(IncompleteColumn column) =>
+            $"{column.Source.Name}{(column.IsOfUnits ? " (once for each person or group)" : "")}";
     }
 
     private static ResultTable InformationOf(RubinPool pool, string[] names)

@@ -29,7 +29,7 @@ internal sealed record IncompleteColumn(ImputableColumn Source, long Rows, int S
 /// <param name="imputation">Its columns.</param>
 internal sealed class ColumnSurvey(Study study, Imputation imputation)
 {
-    /// <summary>A column is one of units if they differ within themselves at most this often, relative to differing from each other.</summary>
+    /// <summary>A column is one of units if its values differ within them at most this often, relative to between them.</summary>
     private const double TypingErrors = 0.05;
 
     /// <summary>Whether a column has a value for each row or for each unit, as far as its observed values tell.</summary>
@@ -166,7 +166,8 @@ internal sealed class ColumnSurvey(Study study, Imputation imputation)
         int fractions = values.Count(value => double.IsFinite(value) && !double.IsInteger(value));
         double[][] byUnit = Array.ConvertAll(units?.Rows ?? [], unit => ColumnMath.Gather(values, unit));
         int partial = byUnit.Count(own => own.Any(double.IsFinite) && own.Any(double.IsNaN));
-        double[][] repeated = [.. byUnit.Select(own => Array.FindAll(own, double.IsFinite)).Where(own => own.Length > 1)];
+        var observed = byUnit.Select(own => Array.FindAll(own, double.IsFinite));
+        double[][] repeated = [.. observed.Where(own => own.Length > 1)];
         int varying = repeated.Count(own => own.ContainsAnyExcept(own[0]));
         var pairs = repeated.Zip(repeated.Skip(repeated.Length / 2).Concat(repeated));
         int byChance = pairs.Count(pair => pair.First.AsSpan(1).ContainsAnyExcept(pair.Second[0]));

@@ -26,7 +26,11 @@ internal static class NormalResiduals
         double cubes = residuals.Sum(residual => residual * residual * residual);
         return [cubes, .. features.SelectMany(OfFeature)];
 
-        double[] OfFeature(double[]? values) => values is null ? [0, 0] : [ColumnMath.Dot(values, surplus), ColumnMath.Dot(values, values)];
+        double[] OfFeature(double[]? values)
+        {
+            values ??= [];
+            return [ColumnMath.Dot(values, surplus), ColumnMath.Dot(values, values)];
+        }
     }
 
     /// <summary>Judges the pooled sums.</summary>
@@ -35,6 +39,11 @@ internal static class NormalResiduals
         bool isSkewed = Math.Abs(sums[0] / rows) > Math.Max(MaxSkewness, Errors * Math.Sqrt(6 / rows));
         return isSkewed || sums[1..].Chunk(2).Any(HasTrend);
 
-        bool HasTrend(double[] own) => Math.Abs(own[0]) > Math.Max(MaxTrend * Math.Sqrt(rows * own[1]), Errors * Math.Sqrt(2 * own[1]));
+        bool HasTrend(double[] own)
+        {
+            double relevant = MaxTrend * Math.Sqrt(rows * own[1]);
+            double byChance = Errors * Math.Sqrt(2 * own[1]);
+            return Math.Abs(own[0]) > Math.Max(relevant, byChance);
+        }
     }
 }

@@ -67,7 +67,11 @@ internal sealed record NumberScale(Func<double, double> Transform, Func<double, 
     }
 
     /// <summary>The scale with only some of its knots, by their indices in <see cref="Edges"/>.</summary>
-    public NumberScale WithKnots(int[] kept) => this with { Edges = [Edges[0], .. ColumnMath.Gather(Edges, kept), Edges[^1]] };
+    public NumberScale WithKnots(int[] kept)
+    {
+        double[] knots = ColumnMath.Gather(Edges, kept);
+        return this with { Edges = [Edges[0], .. knots, Edges[^1]] };
+    }
 
     /// <summary>The scale on which the position itself is normal, without bounds or rounding.</summary>
     public NumberScale AsNormal()

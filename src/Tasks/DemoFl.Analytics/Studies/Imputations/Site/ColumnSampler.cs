@@ -77,7 +77,7 @@ internal sealed class ColumnSampler : ILikelihood
         }
     }
 
-    /// <summary>Gives a gap a state of <see cref="Own"/>, and lets the features and the models follow; false if a term is undefined.</summary>
+    /// <summary>Gives a gap a state, which the features and the models follow; false if a term is undefined.</summary>
     public bool TryPut(int[] gap, double state)
     {
         _gap = gap;

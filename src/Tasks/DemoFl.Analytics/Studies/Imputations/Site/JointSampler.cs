@@ -18,7 +18,8 @@ internal sealed class JointSampler
     {
         _rows = rows;
         var gaps = samplers.SelectMany(sampler => rows.GapsOf(ColumnOf(sampler)), (sampler, gap) => (Sampler: sampler, Rows: gap));
-        var shared = gaps.GroupBy(gap => (gap.Rows[0], ColumnOf(gap.Sampler).IsOfUnits)).Where(own => own.Count() > 1);
+        var byPlace = gaps.GroupBy(gap => (gap.Rows[0], ColumnOf(gap.Sampler).IsOfUnits));
+        var shared = byPlace.Where(own => own.Count() > 1);
         var byColumns = shared.GroupBy(own => string.Join(' ', own.Select(gap => ColumnOf(gap.Sampler).Source.Field)));
         _patterns = [.. byColumns.Select(PatternOf)];
 

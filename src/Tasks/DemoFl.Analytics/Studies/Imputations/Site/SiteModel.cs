@@ -10,7 +10,7 @@ internal interface IColumnModel
     /// <summary>A gap's score or the index of its category, from which its value follows.</summary>
     double StateOf(int[] gap);
 
-    /// <summary>Draws a gap's state, given the likelihood that the other models give each value; null to draw from this one alone.</summary>
+    /// <summary>Draws a gap's state, given the likelihood that the other models give each value; null to use only this one.</summary>
     double DrawState(int[] gap, ILikelihood? ofValue);
 
     /// <summary>Gives a gap a state, and returns its value.</summary>
