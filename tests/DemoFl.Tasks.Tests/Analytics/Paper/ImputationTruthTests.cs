@@ -104,6 +104,23 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         Assert.InRange(estimate.Value, 3 - (3 * estimate.Error), 3 + (3 * estimate.Error));
     }
 
+    /// <summary>The variance of the clusters' intercepts only creeps towards 0, which must not hold the chain up.</summary>
+    [Theory]
+    [InlineData("y ~ x + cluster(person)")]
+    [InlineData("died ~ x + cluster(person)")]
+    public void Impute_ClustersThatDoNotDiffer_Converges(string formula)
+    {
+        var scenario = new ImputationScenario(formula, [], chance =>
+        {
+            double[] values = [chance.Normal(), chance.Normal(), chance.Normal()];
+            return [.. values.Select(x => new DrawnRow(chance.Lost(x, signal: 0), 0, chance.Normal(x)) { Died = chance.Odds(x) })];
+        });
+
+        var estimate = EstimateOf(Run(scenario, imputations: 3, seed: 1, rows: 9_000), "x");
+
+        Assert.InRange(estimate.Value, 1 - (3 * estimate.Error), 1 + (3 * estimate.Error));
+    }
+
     [Fact]
     public void Impute_AnInteractionBesideSkewedResiduals_IsRefused()
     {

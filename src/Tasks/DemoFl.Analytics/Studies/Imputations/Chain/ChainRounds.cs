@@ -24,6 +24,9 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
     /// <summary>The standard errors by which the mean of the imputations may move.</summary>
     private const double ErrorsOfTrend = 3;
 
+    /// <summary>A movement by this share of a slope's standard error does not matter, however slow it is.</summary>
+    private const double NegligibleErrors = 0.1;
+
     /// <summary>The decimals of a stored coefficient. Every round carries all earlier ones.</summary>
     private const int Decimals = 5;
 
@@ -78,7 +81,7 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
 
         // A few imputations can agree by chance, but a column's own model forgets no faster than its share of observed rows allows.
         var ofColumns = design.Columns.Where(column => !column.IsOfUnits).Select(column => (double)study.Counts.Rows / column.Rows);
-        double memory = ofColumns.Concat(_cycles[^1].Select(step => step.Memory)).Max();
+        double memory = ofColumns.Append(_cycles[^1][^1].Memory).Max();
         return calm >= Math.Max(MinCalmCycles, CyclesPerMemory * memory);
     }
 
@@ -155,7 +158,8 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
         var random = new Random(BitConverter.ToInt32(seed));
         var draws = Array.ConvertAll(fits, fit => fit.Draw(random));
 
-        var step = ModelStep.Of(model, SiteVarianceOf(before, squares: sums[0]), ProgressOf(model, fits), MemoryOf(index, draws), draws);
+        double memory = index == design.Models.Length - 1 ? MemoryOf(draws) : 1;
+        var step = ModelStep.Of(model, SiteVarianceOf(before, squares: sums[0]), ProgressOf(model, fits), memory, draws);
         double[] stored = Array.ConvertAll(step.Stored, value => Math.Round(value, Decimals));
         return Array.TrueForAll(stored, double.IsFinite) ? stored : [];
     }
@@ -179,33 +183,34 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
         return Cycles == 0 ? before.SiteVariance : Math.Pow(2, Math.Clamp(Math.Round(Math.Log2(meanSquare)), -12, 4));
     }
 
-    /// <summary>A model's <see cref="ModelStep.Memory"/>, over the later half of the cycles.</summary>
-    private double MemoryOf(int model, ModelDraw[] latest)
+    /// <summary>The last model's <see cref="ModelStep.Memory"/>, over the later half of the cycles.</summary>
+    private double MemoryOf(ModelDraw[] latest)
     {
-        var steps = _cycles.Skip(Cycles / 2).Select(cycle => cycle[model]);
+        var steps = _cycles.Skip(Cycles / 2).Select(cycle => cycle[^1]);
         ModelDraw[][] recent = [.. steps.Select(DrawsOf), latest];
-        bool isOfAnalysis = model == design.Models.Length - 1;
-        var slopes = Enumerable.Range(1, isOfAnalysis ? design.Models[model].Features.Length : 0);
-        return slopes.Select(slope => Of(draw => draw.Mode[slope])).Append(Of(draw => draw.GroupVariance)).Max();
+        var slopes = Enumerable.Range(1, design.Models[^1].Features.Length);
+        return slopes.Select(slope => MemoryOf(recent, slope)).Append(1).Max();
 
         ModelDraw[] DrawsOf(ModelStep step) => [.. Enumerable.Range(0, Count).Select(step.DrawOf)];
+    }
+
+    private double MemoryOf(ModelDraw[][] cycles, int slope)
+    {
+        double[][] estimates = Array.ConvertAll(cycles, draws => Array.ConvertAll(draws, draw => draw.Mode[slope]));
+        double error = cycles.SelectMany(draws => draws).Select(draw => draw.Drawn[slope] - draw.Mode[slope]).RootMeanSquare();
+        double negligible = (NegligibleErrors * error) + Math.Pow(10, -Decimals);
+        double between = estimates.Skip(1).Average(own => own.Variance());
+
+        // A trend that all imputations share is not in their variance. The chain then still remembers its start.
+        double trend = estimates[^1].Average() - estimates[0].Average();
+        if (Math.Abs(trend) > negligible + (ErrorsOfTrend * Math.Sqrt(2 * between / Count)))
+        {
+            return MaxCycles;
+        }
+
+        double changes = estimates.Zip(estimates.Skip(1), Changes).Average(own => own.Variance());
+        return 2 * between / (changes + (negligible * negligible));
 
         static IEnumerable<double> Changes(double[] before, double[] after) => after.Zip(before, (a, b) => a - b);
-
-        double Of(Converter<ModelDraw, double> parameter)
-        {
-            double[][] estimates = Array.ConvertAll(recent, draws => Array.ConvertAll(draws, parameter));
-            var changes = estimates.Zip(estimates.Skip(1), Changes);
-            double between = estimates.Skip(1).Average(own => own.Variance());
-
-            // A trend that all imputations share is not in their variance. The chain then still remembers its start.
-            double trend = estimates[^1].Average() - estimates[0].Average();
-            if (Math.Abs(trend) > ErrorsOfTrend * Math.Sqrt(2 * between / Count))
-            {
-                return MaxCycles;
-            }
-
-            return 2 * between / (changes.Average(own => own.Variance()) + Math.Pow(10, -2 * Decimals));
-        }
     }
 }

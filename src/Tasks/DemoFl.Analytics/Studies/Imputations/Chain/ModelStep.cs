@@ -63,7 +63,7 @@ internal sealed record ModelStep(ChainModel Model, double[] Stored)
 
     /// <summary>
     /// About the number of cycles for which a chain remembers a state: 1 / (1 - r), where r is the largest correlation between successive
-    /// values of the group variance, or of a slope of the analysis model. It grows with the share of information that is missing.
+    /// estimates of a slope of the analysis model. It grows with the share of information that is missing.
     /// </summary>
     public double Memory => Stored[2];
 
