@@ -27,6 +27,13 @@ internal sealed record StrategyMemory(ImmutableDictionary<NodeId, double> Weight
     /// <summary>The layout of the stored bytes, as that many float32 words.</summary>
     public static ParameterLayout LayoutOf(int words) => new([new TensorShape("strategy.memory", [words])]);
 
+    /// <summary>Whether the state's record begins with weights. Each step of a strategy leaves their count, even if it is 0.</summary>
+    public static bool IsIn(TrainingState state)
+    {
+        var record = state.Beside.Span;
+        return BinaryPrimitives.TryReadInt32LittleEndian(record, out int count) && (count & ~ByNameBit) <= record.Length / EntryLength;
+    }
+
     public static StrategyMemory Read(TrainingState state)
     {
         var weights = WeightsIn(state.Beside);

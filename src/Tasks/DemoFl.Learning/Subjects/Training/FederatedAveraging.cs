@@ -22,8 +22,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     /// <exception cref="RescaleException">The sum holds no update.</exception>
     public SubjectStep Take(TrainingState state, RoundSpec spec, RoundSum sum)
     {
-        // Each step of a strategy leaves its weights, even if there are none.
-        if (Strategy is null && !state.Beside.IsEmpty)
+        if (Strategy is null && StrategyMemory.IsIn(state))
         {
             throw UnusableSumException.Refusal(
                 "the run's earlier rounds had a strategy, and now it has none. Resume it with that strategy, or start a new run from its "
