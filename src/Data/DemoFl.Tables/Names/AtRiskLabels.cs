@@ -29,10 +29,16 @@ internal static partial class AtRiskLabels
         return categories.Select(WordsOf).Any(other => label == $"no {other}" || label == $"{other} free");
     }
 
+    /// <summary>Whether a label has a word for something that ends follow-up, as "non-relapse mortality" has.</summary>
+    public static bool NamesEnding(string category) => Endings().IsMatch(WordsOf(category));
+
     /// <summary>Registries put a code first, as in "0:LIVING".</summary>
     private static string WordsOf(string category) => string.Join(' ', NameWords.Of(category).SkipWhile(word => word.All(char.IsDigit)));
 
     /// <summary>One phrase or several, as in "alive at last contact".</summary>
     [GeneratedRegex($"^({Phrase})( (and |or |at )?({Phrase})){{0,3}}$", RegexOptions.ExplicitCapture)]
     private static partial Regex Phrases();
+
+    [GeneratedRegex(@"\b(dead|deaths?|died|deceased|mortality|discharged?|birth|delivered|transplant(ed|ation)?)\b")]
+    private static partial Regex Endings();
 }

@@ -56,6 +56,18 @@ public sealed class SurvivalMeaningTests : InMemoryFolderTests
     }
 
     [Theory]
+    [InlineData("well")]
+    [InlineData("remission")]
+    [InlineData("gesund")]
+    public void Make_TheOnlyOtherCategory_StandsForThoseAtRisk(string other)
+    {
+        string schema = Schema.Replace("censored\", \"death", other, StringComparison.Ordinal);
+        var question = new StudyQuestion("survival", schema, IsStrict: false, 10) { Formula = "Surv(days, status == 'relapse') ~ 1" };
+
+        Assert.Null(Record.Exception(() => OtherCauses.RequireDeclared(Analysis.Of(question))));
+    }
+
+    [Theory]
     [InlineData(1, false)]
     [InlineData(9, false)]
     [InlineData(10, true)]

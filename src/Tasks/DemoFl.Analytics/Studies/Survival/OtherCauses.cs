@@ -152,9 +152,9 @@ internal sealed class OtherCauses
 
         // With %in%, the blanks may be the censored rows.
         bool areBlanksCensored = values.Keys.Any(IsBlankCensored);
-        if (censored is [var only] && IsCode(only) && _censoring is [] && !areBlanksCensored)
+        if (censored is [var only] && !AtRiskLabels.NamesEnding(LabelOf(only)) && _censoring is [] && !areBlanksCensored)
         {
-            // Some code has to stand for the rows that are still at risk.
+            // Some value has to stand for the rows that are still at risk.
             return [];
         }
 
@@ -195,14 +195,6 @@ internal sealed class OtherCauses
     {
         var field = _schema.Fields[outcome.Field];
         return field.Type == FieldType.Category ? AtRiskLabels.Includes(LabelOf(outcome), field.Levels) : outcome.Value == 0;
-    }
-
-    /// <summary>Whether the value is a number, a flag or a single letter, and so has no words that could name an outcome.</summary>
-    private bool IsCode(Outcome outcome)
-    {
-        string label = LabelOf(outcome);
-        bool hasWords = label.Any(char.IsLetter) && !(label is [var letter] && char.IsAscii(letter));
-        return _schema.Fields[outcome.Field].Type != FieldType.Category || !hasWords;
     }
 
     private string LabelOf(Outcome outcome) =>
