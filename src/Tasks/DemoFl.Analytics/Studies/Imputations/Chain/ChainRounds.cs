@@ -18,8 +18,8 @@ internal sealed class ChainRounds(Study study, ChainDesign design)
     /// <summary>The calm cycles for each unit of <see cref="ModelStep.Memory"/>, after which 2 % of an earlier state remains.</summary>
     private const int CyclesPerMemory = 4;
 
-    /// <summary>The calm cycles that even a chain needs whose few imputations happen to agree.</summary>
-    private const int MinCalmCycles = 8;
+    /// <summary>The calm cycles of any chain. The tails of a column settle more slowly than the slopes show.</summary>
+    private const int MinCalmCycles = 24;
 
     /// <summary>The standard errors by which the mean of the imputations may move.</summary>
     private const double ErrorsOfTrend = 3;
