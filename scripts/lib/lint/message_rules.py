@@ -48,6 +48,8 @@ HARMLESS = (
     # They leave out a text that another one already quotes, whatever it says.
     ("Refusals.cs", "message.Contains(advice"),
     ("LocalTrainers.cs", "failure.Contains(line"),
+    # It compares two categories of a user's table.
+    ("AtRiskLabels.cs", "label == $\"no {other}"),
     # The tags of line formats between our processes, and of HTTP.
     ("LocalTrainers.cs", "line.StartsWith(Ready"),
     ("LocalTrainers.cs", "line.StartsWith(Failed"),
