@@ -245,7 +245,10 @@ internal sealed class RoundWork(
             await best.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        (Model, _state, _committed, _clipping) = (model, step.State, facts, step.Clipping);
+        Model = model;
+        _state = step.State;
+        _committed = facts;
+        _clipping = step.Clipping;
         Progress = _subject.ProgressOf(step.State);
         Attendance?.Add(intersection.Contributions.Select(c => c.Party));
         Warn(step.Diagnostics);
