@@ -41,6 +41,12 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
 
     public Func<StudyQuestion, StudyQuestion> Keys { get; init; } = question => question;
 
+    /// <summary>The rows of each of many studies.</summary>
+    public int Rows { get; init; } = 1_000;
+
+    /// <summary>False for the same studies with all of their values.</summary>
+    public bool LosesValues { get; init; } = true;
+
     public StudyQuestion QuestionOf(int imputations)
     {
         string task = Formula.StartsWith("Surv", StringComparison.Ordinal) ? "cox" : "glm";
@@ -51,7 +57,7 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
     public double[][][] SitesOf(int seed, int rows)
     {
         var random = new Random(seed);
-        return [.. Enumerable.Range(0, 3).Select(site => RowsOf(new Chance(random, site), rows * (3 + site) / 12))];
+        return [.. Enumerable.Range(0, 3).Select(site => RowsOf(new Chance(random, site, LosesValues), rows * (3 + site) / 12))];
     }
 
     private double[][] RowsOf(Chance chance, int count)
@@ -68,7 +74,7 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
 }
 
 /// <summary>The draws of one site.</summary>
-internal sealed record Chance(Random Random, int Site)
+internal sealed record Chance(Random Random, int Site, bool LosesValues)
 {
     /// <summary>The sites differ in their covariates by this.</summary>
     public double Shift => 0.3 * (Site - 1);
@@ -89,12 +95,15 @@ internal sealed record Chance(Random Random, int Site)
     public double Wait(double logRate) => Exponential.Sample(Random, Math.Exp(logRate));
 
     /// <summary>A value that is missing in 40 % of the rows if the signal is about standard normal, and more often if it is high.</summary>
-    public double Lost(double value, double signal) => Odds(signal - 0.5) == 1 ? double.NaN : value;
+    public double Lost(double value, double signal) => Odds(signal - 0.5) == 1 && LosesValues ? double.NaN : value;
 }
 
 /// <summary>Each kind of model that takes imputations, and each kind of column, with strong effects.</summary>
 internal static class ImputationScenarios
 {
+    /// <summary>Any fit has a bias that falls with the number of rows. In 1,000, it is 1 to 2 % for the kinds with this many.</summary>
+    private const int ManyRows = 4_000;
+
     private static readonly (string, double)[] Plain = [("x", 1), ("z", -0.5)];
 
     public static readonly Dictionary<string, ImputationScenario> All = new()
@@ -104,7 +113,10 @@ internal static class ImputationScenarios
         ["linear, with a skewed outcome"] = new("y ~ b", [("b[T.yes]", 3)], Costs) { Keys = question => question with { Robust = true } },
         ["linear, with 1 / x"] = new("y ~ I(1 / x)", [("I(1 / x)", 1.5)], Reciprocal),
         ["linear, with a patient's value"] = new("y ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: false)),
-        ["linear, with clustered visits"] = new("y ~ x + z + cluster(person)", Plain, c => Visits(c, isConstant: false, isBinary: false)),
+        ["linear, with clustered visits"] = new("y ~ x + z + cluster(person)", Plain, c => Visits(c, isConstant: false, isBinary: false))
+        {
+            Rows = ManyRows,
+        },
         ["linear, with an auxiliary column"] = new("y ~ x", [("x", 1)], Auxiliary) { Keys = q => q with { Impute = "z" } },
         ["linear, with propensity weights"] = new("y ~ b", [("b[T.yes]", 1)], Confounded)
         {
@@ -125,7 +137,10 @@ internal static class ImputationScenarios
         ["Poisson, with the time to an event"] = OfFamily("poisson", "died ~ x + z + offset(log(time))", Plain, c =>
             Hazard(c, (x, z) => x - (z / 2))
         ),
-        ["Cox, with categories and a site without x"] = new("Surv(time, died) ~ x + b + g + z", OfCategories(), c => Mixed(c, true)),
+        ["Cox, with categories and a site without x"] = new("Surv(time, died) ~ x + b + g + z", OfCategories(), c => Mixed(c, true))
+        {
+            Rows = ManyRows,
+        },
         ["Cox, with an interaction"] = new("Surv(time, died) ~ x * z", [.. Plain, ("x:z", 0.5)], c =>
             Flat(c, (x, z) => x + (z * (x - 1) / 2))
         ),

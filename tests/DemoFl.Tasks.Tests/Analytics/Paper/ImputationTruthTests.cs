@@ -45,9 +45,8 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     public void Impute_ManyStudies_HasNoBiasAndTheStatedCoverage(string name)
     {
         var scenario = ImputationScenarios.All[name];
-        var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
 
-        TaskResult[] results = [.. seeds.Select(seed => Run(scenario, imputations: 5, seed, rows: 1_000))];
+        var results = RunMany(scenario);
 
         List<string> failures = [];
         foreach (var (term, truth) in scenario.Truth)
@@ -55,10 +54,13 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
             var estimates = Array.ConvertAll(results, result => EstimateOf(result, term));
             var (mean, deviation) = estimates.Select(estimate => estimate.Value).MeanStandardDeviation();
             double error = deviation / Math.Sqrt(results.Length);
-            double coverage = estimates.Average(estimate => estimate.Low <= truth && truth <= estimate.High ? 1.0 : 0);
+            double coverage = CoverageOf(results, term, truth);
             string line = $"{name}, {term}: {mean:0.000} for {truth}, simulation error {error:0.0000}, coverage {coverage:0.000}";
             output.WriteLine(line);
-            failures.AddRange(Math.Abs(mean - truth) <= 3 * error && coverage is >= 0.92 and <= 0.98 ? [] : [line]);
+            if (Math.Abs(mean - truth) > 3 * error || coverage < 0.92 || coverage > GreatestCoverageOf(scenario, term, truth))
+            {
+                failures.Add(line);
+            }
         }
 
         Assert.Empty(failures);
@@ -256,6 +258,26 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     {
         var replay = StudyEngine.Run(scenario.QuestionOf(imputations), scenario.SitesOf(seed, rows));
         return replay.Result ?? throw new InvalidOperationException($"Seed {seed} is refused: {replay.Refusal}");
+    }
+
+    private static TaskResult[] RunMany(ImputationScenario scenario)
+    {
+        var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
+        return [.. seeds.Select(seed => Run(scenario, imputations: 5, seed, scenario.Rows))];
+    }
+
+    private static double CoverageOf(TaskResult[] results, string term, double truth) =>
+        results.Select(result => EstimateOf(result, term)).Average(estimate => estimate.Low <= truth && truth <= estimate.High ? 1.0 : 0);
+
+    /// <summary>Robust errors take propensity weights as known, so those intervals are wide even if no value is missing.</summary>
+    private static double GreatestCoverageOf(ImputationScenario scenario, string term, double truth)
+    {
+        if (scenario.QuestionOf(imputations: 5).Propensity is null)
+        {
+            return 0.98;
+        }
+
+        return CoverageOf(RunMany(scenario with { LosesValues = false }), term, truth);
     }
 
     private static string? RefusalOf(ImputationScenario scenario, int rows) =>
