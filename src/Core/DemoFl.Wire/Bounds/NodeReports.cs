@@ -28,6 +28,7 @@ internal static class NodeReports
             Version = Version.TryParse(report.Version, out var version) ? version.ToString() : "",
             AuthorityEndsUnixS = report.AuthorityEndsUnixS,
             Paused = report.Paused,
+            Stays = report.Stays,
         };
 
     /// <summary>Drops a scope that is too long. An unknown state counts as pending.</summary>

@@ -46,7 +46,7 @@ internal sealed class JobAttendance : IAsyncDisposable
         _stays = stays;
         _name = options.Name;
         _holds = new JobHolds(NodeGate.Of(options));
-        _link = new PresenceLink(options, servers, owner, _holds);
+        _link = new PresenceLink(options, servers, owner, _holds) { Stays = stays };
         _jobs = new OpenJobs(owner, _memories);
         Turn = _link.Turn;
     }

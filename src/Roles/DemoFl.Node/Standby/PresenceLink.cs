@@ -34,6 +34,9 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private int _connections;
     private uint _exposingJob;
 
+    /// <summary>Whether the node continues after a job, so that the server may show it every waiting one.</summary>
+    public bool Stays { get; init; }
+
     /// <summary>The reason that a server refused this node, or the node that server, since the last connection; otherwise null.</summary>
     public string? Refusal => _standing is null ? _refusal : null;
 
@@ -210,6 +213,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 Roster = RosterExchange.StandingOf(options.Trust),
                 Version = ProgramVersion,
                 Paused = holds.IsPaused,
+                Stays = Stays,
                 AuthorityEndsUnixS = uint.CreateSaturating(Servers.Min(server => server.AuthorityEnd)?.ToUnixTimeSeconds() ?? 0),
             },
         };

@@ -5,6 +5,7 @@ namespace DemoFl.Relay.Jobs;
 /// <summary>
 /// Decides which job runs. Jobs go in order of submission, with two exceptions: a query runs between two rounds of other jobs, and a job
 /// that lacks parties is set aside and retried. With a time slice, they take turns in <see cref="TurnOrder"/> instead of running in order.
+/// A job that cannot run still gets a turn for each site that stays and has not seen it, so that the site's owner gets its request.
 /// A driven job counts as a query while it has a call, and gives way to any other job while it has none.
 /// Does no I/O, and a new coordinator starts it afresh. Not thread-safe.
 /// </summary>
@@ -143,6 +144,13 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
             return Array.Find(_order.After(running, Now).Arrange([.. ready, running]), j => j.Number != running.Number);
         }
 
+        if (turn.IsBeingRead)
+        {
+            // The site files its request only when it looks at the job again, so only a job that can run takes over.
+            waiting = Array.FindAll(waiting, job => Fits(job, sites));
+            ready = Ready(waiting, sites);
+        }
+
         var inOrder = Arrange(ready);
         bool isGraceOver = turn.Stalled >= Grace;
         if (Array.Find(inOrder, job => job.RunsBetweenRounds || Fits(job, sites) || isGraceOver) is { } next)
@@ -166,6 +174,8 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         {
             var retry = Now + (FirstRetry * (1 << Math.Min(misses, MaxDoublings)));
             record.Setback = new Setback(misses + 1, retry, sites.Version, turn.Deadline);
+            var arriving = turn.Wait?.Sites.Where(site => site.IsAboutToJoin).Select(site => site.Site);
+            record.ShownTo.UnionWith(sites.Staying.Except(arriving ?? []));
         }
     }
 
@@ -229,12 +239,19 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
             return false;
         }
 
-        if (RecordOf(job).Setback is not { } setback || Now >= setback.Deadline)
+        var record = RecordOf(job);
+        if (record.Setback is not { } setback || Now >= setback.Deadline)
         {
             return true;
         }
 
-        return Fits(job, sites) && (Now >= setback.Retry || sites.Version != setback.Version);
+        bool hasNews = sites.Version != setback.Version;
+        if (Fits(job, sites))
+        {
+            return hasNews || Now >= setback.Retry;
+        }
+
+        return hasNews && sites.HasSettled && !record.ShownTo.IsSupersetOf(sites.Staying);
     }
 
     /// <summary>Puts the most deserving job first. Queries come before the others, and after them once their burst is over.</summary>

@@ -199,7 +199,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool isGatheringAgain = job.Rules.GathersOnResume && !state.HasAdvanced;
         bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
         bool isInGrace = (expectsNode && state.Stalled < JobSchedule.Grace) || _arrivals.AreRecent;
-        bool isBlocked = !isInGrace && !IsRejoining(state, shortage);
+        bool isReading = Array.Exists(account.Sites, site => site.Cause == JobWait.Loading);
+        bool isBeingRead = record.Reads.See(isReading, clock.GetUtcNow()) && shortage.ExpectsSite;
+
+        // A query runs to its end, and its sites' reads are part of it. Starting a job's code keeps no node from other jobs.
+        bool isAtWork = isBeingRead && shortage.ExpectsAllSites && entry.RunsBetweenRounds && job.Description.Code is null;
+        bool isBlocked = !isInGrace && !isAtWork && !IsRejoining(state, shortage);
 
         // The machine starts its timers at its first input, which after a restart is the first node.
         bool hasFixedParties = run.WaitsForParties && wait.Lack is CoordinatorEvent.WaitingForParties;
@@ -217,6 +222,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
             Wait = account,
             Deadline = account.GatherDeadline,
             IsBlocked = isBlocked,
+            IsBeingRead = isBeingRead,
             Refusal = FinalRefusal(account, run),
         };
     }

@@ -14,9 +14,18 @@ internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
     private readonly HashSet<string> _reporting = [];
     private long _arrivals;
 
+    /// <summary>The number of nodes at the last look, and the timestamp of the first look with that number.</summary>
+    private int _count;
+    private long _countedSince = clock.GetTimestamp();
+
     public IEnumerable<string> Names => presence.Online.Select(node => node.Name).Union(_seen.Keys.Except(_reporting));
 
-    public SiteCensus Census => new(Version: _arrivals + presence.Openings, Count: Names.Count());
+    public SiteCensus Census =>
+        new(Version: _arrivals + presence.Openings, Count: Names.Count())
+        {
+            Staying = presence.Staying,
+            HasSettled = clock.GetElapsedTime(_countedSince) >= JobSchedule.Grace,
+        };
 
     /// <summary>The reasons that nodes give for not having joined a job, by name.</summary>
     public Dictionary<string, JobHold> HoldsOf(uint job) => presence.HoldsOf(job).DistinctBy(hold => hold.Name).ToDictionary();
@@ -36,6 +45,13 @@ internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
         foreach (var (name, _) in _seen.Where(s => clock.GetElapsedTime(s.Value) > Memory))
         {
             _seen.Remove(name);
+        }
+
+        int count = Names.Count();
+        if (count != _count)
+        {
+            _count = count;
+            _countedSince = clock.GetTimestamp();
         }
     }
 }

@@ -28,6 +28,12 @@ internal sealed class QueuedJob(JobEntry entry)
     /// <summary>The names of the sites that are known to have joined the job. It only grows, so that a lost site can be named.</summary>
     public HashSet<string> Sites { get; } = [];
 
+    /// <summary>The staying sites that have looked at the job, so that their owners have any request of it. It only grows.</summary>
+    public HashSet<string> ShownTo { get; } = [];
+
+    /// <inheritdoc cref="SiteReads"/>
+    public SiteReads Reads { get; } = new();
+
     /// <summary>The sites that were present as its last round opened; null until this coordinator has seen such a turn end.</summary>
     public string[]? LastParties { get; set; }
 

@@ -15,6 +15,9 @@ internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBloc
     /// <summary>The time for which it must have stalled in this turn before it fails.</summary>
     public TimeSpan LastChance { get; init; }
 
+    /// <summary>Whether a site is reading its dataset for it, or has just finished.</summary>
+    public bool IsBeingRead { get; init; }
+
     /// <summary>Whether it backs off between aborts that count towards its limit.</summary>
     public bool CountsAborts { get; init; }
 
@@ -37,7 +40,14 @@ internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBloc
 /// <summary>The nodes that the server knows to be online.</summary>
 /// <param name="Count">Their number.</param>
 /// <param name="Version">Changes when a node comes online, withdraws a refusal, or joins a run after ten minutes in none.</param>
-internal readonly record struct SiteCensus(int Count, long Version);
+internal readonly record struct SiteCensus(int Count, long Version)
+{
+    /// <inheritdoc cref="Presence.NodePresence.Staying"/>
+    public string[] Staying { get; init; } = [];
+
+    /// <summary>Whether their number has not changed lately. Nodes that start together then all find the oldest job.</summary>
+    public bool HasSettled { get; init; }
+}
 
 /// <summary>The schedule's decision about the running job.</summary>
 internal abstract record TurnDecision

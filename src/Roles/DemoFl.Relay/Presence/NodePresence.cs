@@ -12,7 +12,7 @@ internal sealed class NodePresence
 
     private readonly Lock _gate = new();
     private readonly ChangeSignal _change = new();
-    private readonly Dictionary<NodeId, (Session Session, OnlineNode Node)> _online = [];
+    private readonly Dictionary<NodeId, (Session Session, OnlineNode Node, bool Stays)> _online = [];
     private readonly OrderedDictionary<NodeId, OnlineNode> _departed = [];
     private readonly Dictionary<NodeId, HashSet<RunId>> _exposures = [];
 
@@ -31,6 +31,18 @@ internal sealed class NodePresence
 
     /// <summary>The connected nodes with data, sorted by name.</summary>
     public IReadOnlyList<OnlineNode> Online => [.. All.Where(node => !node.Left && !node.WithoutData)];
+
+    /// <summary>The names of the connected nodes with data that were started for any number of jobs.</summary>
+    public string[] Staying
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _online.Values.Where(entry => entry.Stays && !entry.Node.WithoutData).Select(entry => entry.Node.Name)];
+            }
+        }
+    }
 
     /// <summary>The connected nodes and those that left after a refusal, sorted by name. The messages are shared: do not change them.</summary>
     public IReadOnlyList<OnlineNode> All
@@ -112,7 +124,7 @@ internal sealed class NodePresence
                 WithoutData = !session.HasData,
                 Paused = report.Paused,
             };
-            _online[session.Node] = (session, node);
+            _online[session.Node] = (session, node, report.Stays);
             _projects[session.Node] = [.. report.Projects];
             _departed.Remove(session.Node);
             _change.Raise();

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
 using DemoFl.Analytics.Plans;
@@ -27,7 +28,9 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     public static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
 
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
-    private Review? _review;
+
+    /// <summary>By run. A plan keeps its review until its job ends, because other jobs may have their turns in between.</summary>
+    private readonly ConcurrentDictionary<string, Review> _reviews = new();
 
     /// <summary>The run of the first queued job that the party has trained or evaluated for; null before that.</summary>
     private volatile string? _firstTraining;
@@ -239,6 +242,11 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <summary>Ends the requests of the jobs that have ended, given by run and number, and tells the owner. Thread-safe.</summary>
     public void Forget(Func<string, uint, bool> hasEnded)
     {
+        foreach (var (run, _) in _reviews.Where(kept => hasEnded(kept.Key, kept.Value.Number)))
+        {
+            _reviews.TryRemove(run, out _);
+        }
+
         var withdrawn = _requests.Close(hasEnded).Where(ended => ended.Job > 0);
         foreach (var ofJob in withdrawn.GroupBy(ended => ended.Job, ended => ended.Section))
         {
@@ -313,7 +321,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, SiteOwner owner, Func<DateTime?> lastWrite)
     {
         var written = lastWrite();
-        if (_review is not { } review || (review.Job, review.Written) != (job.Digest, written))
+        if (!_reviews.TryGetValue($"{job.Run}", out var review) || (review.Job, review.Written) != (job.Digest, written))
         {
             throw new UnreadTableException(null, job.Terms) { Work = Evaluate };
         }
@@ -341,7 +349,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
             {
                 var request = new PlanReview(offer, source, cancellation).ToRequest();
                 string[] guarantee = new OwnerGuarantee(host, name, job).OfPlan(offer.Plan.Sites);
-                _review = new Review(job.Digest, written, request with { Guarantee = guarantee });
+                _reviews[$"{job.Run}"] = new Review(job.Digest, job.Brief.Number, written, request with { Guarantee = guarantee });
             }
             catch (Exception e) when (Refusals.IsExpected(e))
             {
@@ -386,7 +394,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     }
 
     /// <summary>The request for one announcement and one version of the dataset.</summary>
-    private sealed record Review(Hash256 Job, DateTime? Written, Ask Request);
+    private sealed record Review(Hash256 Job, uint Number, DateTime? Written, Ask Request);
 }
 
 /// <summary>A version of a job's code for one dataset, with its ask.</summary>

@@ -93,6 +93,66 @@ public sealed class JobScheduleTests
     }
 
     [Fact]
+    public void Challenger_ASiteIsOnlineAlone_ShowsItEachJobOnce()
+    {
+        var alone = new SiteCensus(1, Version: 1) { Staying = ["south"], HasSettled = true };
+        _schedule.Yield(Query, Blocked, new SiteCensus(0, Version: 0));
+
+        Assert.Null(_schedule.Challenger(First, Blocked, [Query], alone with { HasSettled = false }));
+        Assert.Null(_schedule.Challenger(First, Blocked, [Query], alone with { Staying = [] }));
+        Assert.Same(Query, _schedule.Challenger(First, Blocked, [Query], alone));
+        _schedule.Yield(Query, Blocked, alone);
+        Assert.Null(_schedule.Challenger(First, Blocked, [Query], alone with { Version = 2 }));
+    }
+
+    [Fact]
+    public void Yield_BeforeABusySiteHasLooked_ShowsTheJobAgainAtTheNextChange()
+    {
+        var alone = new SiteCensus(1, Version: 1) { Staying = ["south"], HasSettled = true };
+        var wait = new WaitAccount("0 of 3 parties joined", [new JobWait("south", JobWait.NotJoined, "not joined")]);
+
+        _schedule.Yield(Query, Blocked with { Wait = wait }, alone);
+
+        Assert.Null(_schedule.Challenger(First, Blocked, [Query], alone));
+        Assert.Same(Query, _schedule.Challenger(First, Blocked, [Query], alone with { Version = 2 }));
+    }
+
+    [Fact]
+    public void Challenger_WhileASiteReadsForABlockedJob_IsOnlyOneThatCanRun()
+    {
+        var beingRead = Blocked with { IsBeingRead = true };
+
+        Assert.Null(_schedule.Challenger(Second, beingRead, [First, Query], new SiteCensus(1, Version: 0)));
+        Assert.Same(Query, _schedule.Challenger(Second, beingRead, [First, Query], Three));
+    }
+
+    [Fact]
+    public void See_AReadThatEnds_CountsUntilTheSiteCanHaveJoined()
+    {
+        var reads = new SiteReads();
+        var start = _clock.GetUtcNow();
+        var end = start + (5 * JobSchedule.Grace);
+
+        Assert.False(reads.See(isReading: false, start));
+        Assert.True(reads.See(isReading: true, start));
+        Assert.True(reads.See(isReading: true, end));
+        Assert.True(reads.See(isReading: false, end + (JobSchedule.Grace / 2)));
+        Assert.False(reads.See(isReading: false, end + JobSchedule.Grace));
+    }
+
+    [Fact]
+    public void See_AReadThatHangs_StopsCountingUntilAnotherBegins()
+    {
+        var reads = new SiteReads();
+        var late = _clock.GetUtcNow() + SiteReads.Patience;
+        reads.See(isReading: true, _clock.GetUtcNow());
+
+        Assert.False(reads.See(isReading: true, late));
+        Assert.False(reads.See(isReading: false, late + JobSchedule.Grace));
+        Assert.True(reads.See(isReading: true, late + JobSchedule.Grace));
+    }
+
+    [Fact]
     public void Challenger_TooFewNodesForAnyJob_KeepsTheOrderAndEveryDeadline()
     {
         var two = new SiteCensus(2, 0);
