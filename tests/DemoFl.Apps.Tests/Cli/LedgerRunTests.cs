@@ -68,6 +68,26 @@ public sealed class LedgerRunTests : FolderTests
         Assert.DoesNotContain("<script", page, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("00000002.block", "The blocks up to 1 are valid.")]
+    [InlineData("terms.json", "No block is known to be valid.")]
+    [InlineData("tip.json", "The blocks up to 3 are valid.")]
+    public async Task Show_AfterAFileIsDamaged_ReplacesThePageWithTheProblem(string file, string valid)
+    {
+        await RunAsync("rounds=3");
+        string[] show = ["ledger", "show", Folder["run"], "--out", Folder["ledger.html"], "--data", Data];
+        Assert.Equal(ExitCode.Success, (await ConsoleRun.InvokeAsync(show)).ExitCode);
+        File.WriteAllText(Folder["run", "ledger", file], "{");
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(show);
+
+        string page = await File.ReadAllTextAsync(Folder["ledger.html"]);
+        Assert.NotEqual(ExitCode.Success, exitCode);
+        Assert.Contains(file, error, StringComparison.Ordinal);
+        Assert.Matches($"fails verification</h1>\\s+<p id=\"detail\">[^<]*{file}[^<]*{valid}", page);
+        Assert.Contains($"UTC, in <code>{Folder["run"]}</code>", page, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Verify_ChangedBlock_SaysWhich()
     {

@@ -70,6 +70,25 @@ public sealed class LedgerFolderTests : IDisposable
         Assert.Contains(complaint, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("turns", false)]
+    [InlineData("work", false)]
+    [InlineData("turns", true)]
+    public async Task And_AnyChangedByteOfABlock_IsRefused(string writers, bool hasPseudonyms)
+    {
+        using var made = new SyntheticLedger(holders: 3, writers: writers, hasPseudonyms: hasPseudonyms);
+        byte[] original = (await made.WriteAsync(1)).Blocks[0].Block.ToBytes();
+        var genesis = LedgerState.Begin(made.Terms);
+        Assert.Equal(1, genesis.And(Block.Read(original, made.Terms)).Height);
+
+        Assert.All(Enumerable.Range(0, original.Length), index =>
+        {
+            byte[] changed = [.. original];
+            changed[index] ^= (byte)(1 << (index % 8));
+            Assert.Throws<InvalidDataException>(() => genesis.And(Block.Read(changed, made.Terms)));
+        });
+    }
+
     [Fact]
     public async Task Verify_MissingOrDamagedFile_IsNamed()
     {

@@ -102,9 +102,15 @@ internal sealed class LedgerCommand
             {
                 string path = parsed.GetRequiredValue(target);
                 var audit = At(parsed);
-                var examples = parsed.GetValue(data) is { } spec ? Load(spec, audit) : null;
+                var examples = parsed.GetValue(data) is { } spec && audit.ReadTerms() is { } terms ? Load(spec, audit, terms) : null;
                 var history = LedgerHistory.Read(audit, examples, cancellation);
-                WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(new LedgerPage(history).Render())));
+                string page = new LedgerPage(history, TimeProvider.System.GetUtcNow()).Render();
+                WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(page)));
+                if (history.Problem is { } problem)
+                {
+                    throw new InvalidDataException(problem);
+                }
+
                 var facts = new JsonObject
                 {
                     ["file"] = path,
@@ -125,14 +131,8 @@ internal sealed class LedgerCommand
             : throw new CliException($"{parsed.GetValue(_folder)} holds no ledger. Name the folder of a run with layout ledger.");
 
     /// <summary>Loads examples with the preprocessing that the ledger was trained with.</summary>
-    private static Dataset Load(string spec, LedgerAudit audit)
+    private static Dataset Load(string spec, LedgerAudit audit, LedgerTerms terms)
     {
-        var terms = new LedgerFolder(audit.BlocksFolder).States().First().Terms;
-        if (audit.ReadFiles(terms) is { } problem)
-        {
-            throw new InvalidDataException(problem);
-        }
-
         bool isTable = Datasets.IsTable(spec);
         if (isTable && audit.Model is null)
         {

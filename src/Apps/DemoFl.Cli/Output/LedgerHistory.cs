@@ -4,7 +4,7 @@ using DemoFl.Ledger;
 
 namespace DemoFl.Cli.Output;
 
-/// <summary>A per-block summary of a verified ledger.</summary>
+/// <summary>A per-block summary of a ledger, as far as it is valid.</summary>
 /// <param name="Audit">The result of verification.</param>
 /// <param name="Blocks">Blocks by ascending height.</param>
 /// <param name="Forks">Heights of orphaned blocks.</param>
@@ -16,18 +16,20 @@ internal sealed record LedgerHistory(
     IReadOnlyList<LedgerEvent.Refused> Rejected
 )
 {
+    /// <summary>The first problem that verification has found; null if there is none.</summary>
+    public string? Problem { get; private init; }
+
     public LedgerTerms Terms => Audit.Last!.Terms;
 
     /// <param name="audit">The run to verify.</param>
     /// <param name="examples">Examples for evaluating each model, or null.</param>
     /// <param name="cancellation">Cancels the verification.</param>
-    /// <exception cref="InvalidDataException">Verification fails.</exception>
     public static LedgerHistory Read(LedgerAudit audit, Dataset? examples, CancellationToken cancellation)
     {
         var steps = new List<Step>();
         if (audit.Verify(expected: null, Add) is { } problem)
         {
-            throw new InvalidDataException(problem);
+            return new LedgerHistory(audit, steps, Forks: [], Rejected: []) { Problem = problem };
         }
 
         var forks = new LedgerFolder(audit.BlocksFolder).Forks();

@@ -5,7 +5,9 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Output;
 
 /// <summary>Renders a ledger as a self-contained HTML page without scripts, using the console's style sheet.</summary>
-internal sealed class LedgerPage(LedgerHistory history)
+/// <param name="history">The ledger.</param>
+/// <param name="verified">The time of its verification.</param>
+internal sealed class LedgerPage(LedgerHistory history, DateTimeOffset verified)
 {
     /// <summary>Bounds the page's size: only the latest blocks are drawn.</summary>
     private const int MaxCells = 20_000;
@@ -38,11 +40,42 @@ internal sealed class LedgerPage(LedgerHistory history)
 
     private readonly HashSet<(long, string)> _rejected = [.. history.Rejected.Select(r => (r.Height, r.Writer))];
 
+    /// <summary>A page outlives the files that it describes, so it says which they were, and when.</summary>
+    private string Origin =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"<p>Checked on {verified.UtcDateTime:yyyy-MM-dd 'at' HH:mm} UTC, in <code>{Text(history.Audit.Folder)}</code></p>"
+        );
+
     public string Render()
+    {
+        using var console = new StreamReader(typeof(Relay.Pages.ConsoleFiles).Assembly.GetManifestResourceStream("console/console.css")!);
+        string body = history.Problem is { } problem ? BodyOfInvalid(problem) : BodyOfValid();
+        return PageHead.Around("DemoFl ledger", body, console.ReadToEnd() + Style);
+    }
+
+    private string BodyOfInvalid(string problem)
+    {
+        string valid = history.Blocks is [.., var last] ? $"The blocks up to {last.Height} are valid." : "No block is known to be valid.";
+        return $"""
+            <header>
+            <p class="brand">DemoFl ledger</p>
+            </header>
+            <main>
+            <section class="now">
+            <h1>The ledger fails verification</h1>
+            <p id="detail">{Text(problem)} {valid}</p>
+            {Origin}
+            </section>
+            </main>
+
+            """;
+    }
+
+    private string BodyOfValid()
     {
         var terms = history.Terms;
         var last = history.Audit.Last!;
-        using var console = new StreamReader(typeof(Relay.Pages.ConsoleFiles).Assembly.GetManifestResourceStream("console/console.css")!);
         string badge = last.Spent is null ? "<p id=\"privacy\" class=\"badge\">No noise: every party sees exact gradients</p>" : "";
         string findings = Text(string.Join(' ', history.Audit.Findings));
         string cards = last.Height > 0 ? Chain() + Tally() + Rejected() + Curves() : Rejected();
@@ -52,7 +85,7 @@ internal sealed class LedgerPage(LedgerHistory history)
             <p id="facts">model {terms.ModelSpec} · rule {terms.Rule} · writers {terms.Writers}</p>
             </header>
             """;
-        string body = $"""
+        return $"""
             {header}
             <main>
             <section class="now">
@@ -60,12 +93,12 @@ internal sealed class LedgerPage(LedgerHistory history)
             <h1>{history.Audit.Headline}</h1>
             <p id="detail">{findings}</p>
             <p>Last hash: <code>{last.Last}</code></p>
+            {Origin}
             </section>
             {cards}
             </main>
 
             """;
-        return PageHead.Around("DemoFl ledger", body, console.ReadToEnd() + Style);
     }
 
     /// <summary>A row per party and a column per block.</summary>

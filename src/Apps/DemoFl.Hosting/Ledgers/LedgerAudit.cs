@@ -9,6 +9,9 @@ internal sealed class LedgerAudit(string folder)
     private (LedgerModel Model, long Block, float[] Values)? _file;
     private UnfinishedLedger? _unfinished;
 
+    /// <summary>The run folder's full path.</summary>
+    public string Folder => Path.GetFullPath(folder);
+
     public string BlocksFolder => Path.Combine(folder, LedgerRun.FolderName);
 
     /// <summary>The state after the last valid block; null if the terms are invalid.</summary>
@@ -106,8 +109,22 @@ internal sealed class LedgerAudit(string folder)
             ?? (expected is null ? null : $"No block has the hash {expected}: blocks are missing at the end, or this is another chain.");
     }
 
+    /// <summary>Reads all but the blocks, and returns the terms; null if <see cref="Verify"/> has a problem to report.</summary>
+    public LedgerTerms? ReadTerms()
+    {
+        try
+        {
+            var terms = new LedgerFolder(BlocksFolder).States().First().Terms;
+            return ReadFiles(terms) is null ? terms : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Reads the tip and the model file; returns their problem, or null.</summary>
-    public string? ReadFiles(LedgerTerms terms)
+    private string? ReadFiles(LedgerTerms terms)
     {
         try
         {

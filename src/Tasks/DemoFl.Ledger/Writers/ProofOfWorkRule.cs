@@ -63,6 +63,12 @@ internal sealed record ProofOfWorkRule(TimeSpan Interval) : WriterRule
             return "it lacks the vectors of a majority of the parties";
         }
 
+        // No hash or signature covers this field.
+        if (block.Attempt != 0)
+        {
+            return "it names an attempt at voting, which proof of work does not have";
+        }
+
         bool isSignedByWriter =
             block.Signatures is [var writer]
             && writer.Holder == head.Writer
