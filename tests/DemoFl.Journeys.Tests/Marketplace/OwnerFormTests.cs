@@ -136,6 +136,44 @@ public sealed class OwnerFormTests(Chromium chromium)
     }
 
     [BrowserFact]
+    public async Task Rules_ThatExcludeAnAgreedRequest_SayThatTheConsentIsTakenBack()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        var member = market.Owners.First();
+        string sale = await market.OrderAsync(steps: 1, owners: 3);
+        await market.Until(member, m => m.Requests.ContainsKey(sale));
+        await member.AgreeAsync(sale, default);
+        await using var pages = await PagesOf(member);
+        await using var owner = await SignedUpAsync(chromium, pages, "Ben");
+        var list = await OpenAsync(owner, "Datasets", "#table-list");
+        await list.GetByText("Your rules").ClickAsync();
+
+        await list.GetByLabel("Purposes").FillAsync("teaching");
+        await PressAsync(owner, "Save the rules");
+
+        await CountsAsync(list.Locator(".warning:visible", new() { HasText = "is taken back" }), 1);
+    }
+
+    [BrowserFact]
+    public async Task Order_AfterThePageOfAnUnknownOne_HasItsButtons()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        await using var pages = await PagesOf(market.Buyer);
+        await using var buyer = await SignedUpAsync(chromium, pages, "Ana");
+        string sale = await market.OrderAsync(steps: 1, owners: 3);
+        await ShowAsync(sale, "Cancel the order");
+
+        await ShowAsync("0123", "You have no order with this address.");
+        await ShowAsync(sale, "Cancel the order");
+
+        async Task ShowAsync(string id, string words)
+        {
+            await buyer.Page.EvaluateAsync("id => { location.hash = `#/models/${id}` }", id);
+            await SaysAsync(buyer.Page.Locator("#model"), words);
+        }
+    }
+
+    [BrowserFact]
     public async Task Draft_MappedByHand_IsSharedInTheListingsSchemaAndLeavesNoUpload()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 0);

@@ -9,7 +9,7 @@ namespace DemoFl.Marketplace.Tests;
 public sealed class BuyerWarningTests
 {
     [Fact]
-    public async Task Order_BelowAnOwnersLeastPay_TellsOnlyItsBuyerUntilTheOwnerAgrees()
+    public async Task Order_BelowAnOwnersLeastPay_TellsOnlyItsBuyerUntilTheOwnerLowersIt()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 3);
         Members.Member[] owners = [.. market.Owners];
@@ -17,15 +17,13 @@ public sealed class BuyerWarningTests
         await SetRulesAsync(owners[0], dear);
         await SetRulesAsync(owners[1], dear with { Purposes = ["teaching"] });
         string sale = await market.OrderAsync(steps: 40, owners: 3);
-        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.PricedOut > 0));
-        await market.Until(owners[1], m => m.Requests.ContainsKey(sale));
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.PricedOut + s.Facts.Declined == 2));
 
         // A higher price would not win the owner that also excludes the purpose.
-        await owners[1].Owner.ReactAsync(owners[1].Known(sale), default);
         Assert.Equal(1, (await market.Buyer.Links.Client.SalesAsync(0, default)).Sales.Single().PricedOut);
         Assert.Collection(
             await WarningsAsync(market),
-            shortage => Assert.StartsWith("Of the 3 owners that this order needs, at most 2", shortage, StringComparison.Ordinal),
+            shortage => Assert.StartsWith("Of the 3 owners that this order needs, at most 1", shortage, StringComparison.Ordinal),
             price => Assert.StartsWith("1 owner declines because its least pay", price, StringComparison.Ordinal)
         );
         Assert.Empty(
@@ -33,9 +31,29 @@ public sealed class BuyerWarningTests
         );
 
         await SetRulesAsync(owners[0], new OwnerRules());
-        await owners[0].AgreeAsync(sale, default);
-        await market.Until(market.Buyer, m => m.Known(sale).Facts.Consents.Count == 1);
+        await SetRulesAsync(owners[1], new OwnerRules());
+        await market.Until(market.Buyer, m => m.Known(sale).Facts is { PricedOut: 0, Declined: 0 });
         Assert.Empty(await WarningsAsync(market));
+    }
+
+    [Fact]
+    public async Task Order_ThatOwnersDecline_TellsItsBuyerAlsoAfterTheMarketRestarts()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        string sale = await market.OrderAsync(steps: 40, owners: 3);
+        foreach (var owner in market.Owners)
+        {
+            await market.Until(owner, m => m.Requests.ContainsKey(sale));
+            await owner.DeclineAsync(sale, default);
+        }
+
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Declined == 3));
+        Assert.Contains("3 have declined. It cannot start", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
+
+        await market.StopServerAsync();
+        await market.StartServerAsync();
+        await market.Owners.First().AgreeAsync(sale, default);
+        await market.Until(market.Buyer, m => m.Known(sale).Facts is { Consents.Count: 1, Declined: 2 });
     }
 
     [Fact]

@@ -51,6 +51,48 @@ public sealed class OwnerDecisionTests
         Assert.Contains("now final", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("teaching", 0, true, RequestState.Declined)]
+    [InlineData("", 1, true, RequestState.Ready)]
+    [InlineData("", 0, false, RequestState.Initiated)]
+    public async Task Change_AfterAConsent_TakesItBackIfTheRulesAreStricter(string purpose, int pay, bool asks, object expected)
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        var owner = market.Owners.First();
+        string sale = await market.OrderAsync(steps: 1, owners: 3);
+        await market.Until(owner, m => m.Requests.ContainsKey(sale));
+        await owner.AgreeAsync(sale, default);
+        await market.Until(market.Buyer, m => m.Sales.Any(known => known.Facts.Consents.Count == 1));
+        var rules = new OwnerRules { Purposes = purpose is "" ? [] : [purpose], LeastPay = pay, AsksAlways = asks };
+
+        string[] notices = await owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
+
+        int consents = expected is RequestState.Initiated ? 1 : 0;
+        Assert.Equal(expected, owner.Owner.StateOf(owner.Known(sale)).State);
+        Assert.Equal(1 - consents, notices.Count(notice => notice.Contains("is taken back", StringComparison.Ordinal)));
+        await market.Until(market.Buyer, m => m.Known(sale).Facts.Consents.Count == consents);
+    }
+
+    [Fact]
+    public async Task RunningSale_AfterARestartWithoutTheMarket_KeepsItsDatasetAndItsConsent()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        market.MaySettle = new TaskCompletionSource().Task;
+        var owner = market.Owners.First();
+        string table = owner.Tables.Single().Id;
+        string sale = await market.OrderAsync(steps: 1, owners: 3);
+        await market.AgreeAsync(sale);
+        await market.Until(owner, m => m.Known(sale).Facts.Stage == SaleStage.Training);
+        await market.StopServerAsync();
+
+        owner = await market.RestartAsync(owner);
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => owner.WithdrawAsync(table, default));
+        string[] notices = await owner.ChangeAsync(table, new OwnerRules { Purposes = ["teaching"] }, default);
+        Assert.Contains("your consent is final", Assert.Single(notices), StringComparison.Ordinal);
+        await market.StartServerAsync();
+    }
+
     [Fact]
     public async Task Share_ThatIsInterrupted_IsNotPublishedLater()
     {

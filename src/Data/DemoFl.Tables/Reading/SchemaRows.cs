@@ -103,6 +103,9 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
+    /// <summary>Whether the user can name a mapping, so that an error may advise one. An upload in a browser has none.</summary>
+    internal bool CanBeMapped { get; set; } = true;
+
     /// <summary>The fields whose times so far are in UTC, which their owner has not confirmed. Empty without a survey.</summary>
     internal int[] FieldsInUtc => _survey?.FieldsInUtc ?? [];
 

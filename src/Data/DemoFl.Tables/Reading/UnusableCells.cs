@@ -8,6 +8,8 @@ namespace DemoFl.Tables;
 /// </summary>
 internal static class UnusableCells
 {
+    private const string HowToMap = "append ,mapping=FILE to the table's path";
+
     private const int Shown = 3;
 
     private const double LargerUnitRatio = 10;
@@ -59,9 +61,10 @@ internal static class UnusableCells
         var byColumn = beyondBounds.GroupBy(misfit => misfit.Field.Name);
         if (byColumn.FirstOrDefault(misfits => HaveOtherUnit([.. misfits], rows.Misfits)) is { } column)
         {
+            string factor = rows.CanBeMapped ? $", or give it a \"factor\" in a mapping and {HowToMap}" : "";
             throw new InvalidDataException(
-                $"{rows.Table.Path} seems to have a column in another unit than the model: {column.First()}, like most rows. Convert it, "
-                    + "or give it a \"factor\" in a mapping and append ,mapping=FILE to the table's path."
+                $"{rows.Table.Path} seems to have a column in another unit than the model: {column.First()}, like most rows. "
+                    + $"Convert it{factor}."
             );
         }
 
@@ -73,10 +76,10 @@ internal static class UnusableCells
             return;
         }
 
+        string codes = rows.CanBeMapped ? $" Or list them under \"codes\" or \"missing\" in a mapping, and {HowToMap}." : "";
         throw new InvalidDataException(
             $"{rows.Table.Path} has cells that the model cannot use: {string.Join("; ", examples.Take(Shown))}. Correct them, or blank "
-                + "those that stand for a missing value. Or list them under \"codes\" or \"missing\" in a mapping, and append "
-                + ",mapping=FILE to the table's path."
+                + $"those that stand for a missing value.{codes}"
         );
     }
 

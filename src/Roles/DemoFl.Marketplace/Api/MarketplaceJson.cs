@@ -18,6 +18,7 @@ namespace DemoFl.Marketplace;
 [JsonSerializable(typeof(IReadOnlyList<SharedTable>))]
 [JsonSerializable(typeof(SalesNews))]
 [JsonSerializable(typeof(OrderedSale))]
+[JsonSerializable(typeof(Refusal))]
 [JsonSerializable(typeof(SignedText))]
 [JsonSerializable(typeof(IReadOnlyList<AskedQuestion>))]
 [JsonSerializable(typeof(SaleAnswer))]

@@ -75,7 +75,28 @@ internal sealed record SaleFacts
 
     /// <summary>Number of owners that decline only because of their least pay. Their names and amounts are not published.</summary>
     public int PricedOut { get; init; }
+
+    /// <summary>Number of owners that decline for any other reason. Their names and reasons are not published.</summary>
+    public int Declined { get; init; }
 }
+
+/// <summary>The reason why an owner with a fitting dataset does not take part in an open sale.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<RefusalCause>))]
+internal enum RefusalCause
+{
+    /// <summary>It does not decline.</summary>
+    None,
+
+    /// <summary>Its least pay alone.</summary>
+    Pay,
+
+    /// <summary>A person's decision, or another of its rules.</summary>
+    Other,
+}
+
+/// <summary>An owner's report, which replaces its earlier one.</summary>
+/// <param name="Cause">The reason why it declines.</param>
+internal sealed record Refusal(RefusalCause Cause);
 
 /// <summary>An owner that was not ready when a sale was about to start.</summary>
 /// <param name="Owner">The owner's account.</param>

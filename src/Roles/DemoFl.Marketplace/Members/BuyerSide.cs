@@ -98,11 +98,13 @@ internal sealed class BuyerSide
         }
     }
 
-    /// <summary>Orders that the market did not receive.</summary>
-    public IEnumerable<OwnOrder> Unsent(KnownSales known)
+    /// <summary>The open orders that the market lacks.</summary>
+    /// <param name="listed">All of the market's sales.</param>
+    /// <param name="known">The member's, which may have ended before the market lost them.</param>
+    public IEnumerable<OwnOrder> Unsent(IEnumerable<SaleFacts> listed, KnownSales known)
     {
-        var unpaid = _orders.Values.Where(order => order.Ordered is null);
-        return unpaid.Where(order => known.Find(order.Sale) is null);
+        var unpaid = _orders.Values.Where(order => order.Ordered is null && known.Find(order.Sale) is null or { IsOpen: true });
+        return unpaid.ExceptBy(listed.Select(sale => sale.Id), order => order.Sale);
     }
 
     /// <summary>

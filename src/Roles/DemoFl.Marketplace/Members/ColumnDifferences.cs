@@ -54,13 +54,13 @@ internal sealed class ColumnDifferences
     public string? RefusalOfUnits =>
         Listed(_ofUnits.Where(units => units.IsEvident)) is { } found
             ? $"The owners evidently use different units: {found}. Have the datasets shared again in one unit, or order without "
-                + "such a column. If the owners say that their populations differ this much, declare that in the order (ownersDifferIn)."
+                + "such a column. If the owners say that their populations differ this much, declare that in the order."
             : null;
 
     private string? RefusalOfCategories =>
         Listed(_ofCategories.Where(categories => categories.IsEvident)) is { } found
             ? $"The owners evidently spell their categories differently: {found}. Have the datasets shared again with one listing's "
-                + "schema, or order without such a column. If the categories really differ, declare that in the order (ownersDifferIn)."
+                + "schema, or order without such a column. If the categories really differ, declare that in the order."
             : null;
 
     /// <param name="includesEvident">

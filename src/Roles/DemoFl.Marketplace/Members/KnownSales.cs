@@ -9,6 +9,15 @@ internal sealed class KnownSales
 {
     private readonly ConcurrentDictionary<string, KnownSale> _sales = [];
 
+    /// <param name="stored">The member's own sales, which it knows before the market answers.</param>
+    public KnownSales(IEnumerable<SaleFacts> stored)
+    {
+        foreach (var facts in stored)
+        {
+            Take(facts);
+        }
+    }
+
     public IEnumerable<KnownSale> All => _sales.Values;
 
     public KnownSale? Find(string id) => _sales.GetValueOrDefault(id);

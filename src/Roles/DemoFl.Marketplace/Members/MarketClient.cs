@@ -86,8 +86,8 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
 
     public Task RetractAsync(string sale, CancellationToken stop) => CallAsync(HttpMethod.Delete, $"/v1/sales/{sale}/consents", stop);
 
-    public Task ReportPricedOutAsync(string sale, CancellationToken stop) =>
-        CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/priced-out", stop);
+    public Task ReportRefusalAsync(string sale, Refusal refusal, CancellationToken stop) =>
+        CallAsync(HttpMethod.Put, $"/v1/sales/{sale}/refusal", refusal, MarketplaceJson.Default.Refusal, stop);
 
     public Task OrderAsync(string sale, OrderedSale ordered, CancellationToken stop) =>
         CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/order", ordered, MarketplaceJson.Default.OrderedSale, stop);

@@ -15,7 +15,7 @@ internal sealed class Member : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly OwnerSide _owner;
     private readonly BuyerSide _buyer;
-    private readonly KnownSales _sales = new();
+    private readonly KnownSales _sales;
     private readonly MemberWorker _worker;
 
     /// <param name="settings">The member's name, folder and market.</param>
@@ -29,6 +29,7 @@ internal sealed class Member : IAsyncDisposable
         var folder = new MemberFolder(settings.Folder);
         _links = new MemberContext(settings, folder, new MarketClient(web, settings.Market, folder.Key, clock));
         _clock = clock;
+        _sales = new KnownSales(folder.Sales);
         _owner = new OwnerSide(_links);
         _buyer = new BuyerSide(_links);
         _worker = new MemberWorker(_links, _owner, _buyer, _sales, clock, log);
@@ -83,22 +84,23 @@ internal sealed class Member : IAsyncDisposable
         return table;
     }
 
-    /// <summary>Changes a dataset's policy.</summary>
+    /// <summary>Changes a dataset's policy, and returns a sentence on each consent that was given under looser rules.</summary>
     /// <exception cref="KeyNotFoundException">There is no such table.</exception>
     /// <exception cref="InvalidDataException">Its policy is no longer the version that is to be replaced.</exception>
-    public Task ChangeAsync(string table, OwnerRules rules, CancellationToken stop, string? replaced = null)
+    public Task<string[]> ChangeAsync(string table, OwnerRules rules, CancellationToken stop, string? replaced = null)
     {
         stop.ThrowIfCancellationRequested();
-        _owner.Change(table, rules, replaced);
+        string[] notices = _owner.Change(table, rules, replaced, _sales.All);
         _worker.Ring();
-        return Task.CompletedTask;
+        return Task.FromResult(notices);
     }
 
     /// <summary>Withdraws a dataset from the market.</summary>
     /// <exception cref="InvalidDataException">A sale still needs it.</exception>
     public async Task WithdrawAsync(string table, CancellationToken stop)
     {
-        await _owner.WithdrawAsync(table, _sales.All, stop);
+        var now = _clock.GetUtcNow();
+        await _owner.WithdrawAsync(table, _sales.All.Where(sale => now <= sale.Request.Deadline), stop);
         _worker.Ring();
     }
 
@@ -175,10 +177,12 @@ internal sealed class Member : IAsyncDisposable
 
     /// <summary>Declines a request on the user's behalf. The decision is stored.</summary>
     /// <exception cref="InvalidDataException">The sale has begun with this member's consent.</exception>
-    public async Task DeclineAsync(string sale, CancellationToken stop)
+    public Task DeclineAsync(string sale, CancellationToken stop)
     {
-        await _owner.DeclineAsync(Known(sale), stop);
+        stop.ThrowIfCancellationRequested();
+        _owner.Decline(Known(sale));
         _worker.Ring();
+        return Task.CompletedTask;
     }
 
     /// <summary>Other members' requests, by sale ID.</summary>

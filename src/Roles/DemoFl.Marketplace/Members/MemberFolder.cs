@@ -6,7 +6,7 @@ using DemoFl.Storage;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>A member's storage: account key, datasets, decisions on requests, and purchased models with their keys.</summary>
+/// <summary>A member's storage: account key, datasets, decisions, its own sales, and purchased models with their keys.</summary>
 internal sealed class MemberFolder
 {
     public const string KeyFile = "account.key";
@@ -17,7 +17,7 @@ internal sealed class MemberFolder
     public MemberFolder(string path)
     {
         _path = Directory.CreateDirectory(path).FullName;
-        foreach (string part in (string[])["tables", "agreed", "models"])
+        foreach (string part in (string[])["tables", "agreed", "sales", "models"])
         {
             Directory.CreateDirectory(Path.Combine(_path, part));
         }
@@ -72,6 +72,9 @@ internal sealed class MemberFolder
 
     public IEnumerable<OwnOrder> Orders => ReadAll("models", "order.json", MemberJson.Default.OwnOrder);
 
+    /// <summary>The last known state of each sale that the member has ordered or consented to.</summary>
+    public IEnumerable<SaleFacts> Sales => ReadAll("sales", "", MarketplaceJson.Default.SaleFacts);
+
     /// <summary>Path of a dataset's file.</summary>
     public string RowsOf(string table) =>
         Directory.EnumerateFiles(Path.Combine(_path, "tables", table), "rows*").FirstOrDefault()
@@ -110,6 +113,17 @@ internal sealed class MemberFolder
         string folder = Path.Combine(_path, "agreed");
         File.Delete(Path.Combine(folder, $"{agreed.Sale}.json"));
         DurableFile.SyncDirectory(folder);
+    }
+
+    /// <summary>Stores a sale's state unless it is unchanged, because the market repeats all sales at each connection.</summary>
+    public void Keep(SaleFacts sale)
+    {
+        string path = Path.Combine(_path, "sales", $"{sale.Id}.json");
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(sale, MarketplaceJson.Default.SaleFacts);
+        if (!File.Exists(path) || !File.ReadAllBytes(path).SequenceEqual(json))
+        {
+            DurableFile.Write(path, file => file.Write(json), SecretMode);
+        }
     }
 
     public void Keep(OwnOrder order)

@@ -21,6 +21,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     private static readonly TimeSpan DocumentPatience = TimeSpan.FromMinutes(6);
 
     private readonly OwnerResponder _responder = new(links, owner);
+    private readonly OwnRefusals _refusals = new(links, owner);
     private readonly CancellationTokenSource _stop = new();
     private readonly AsyncSignal _changed = new();
     private Task _running = Task.CompletedTask;
@@ -36,7 +37,8 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
         var polling = Task.Run(() => RepeatAsync(PollSalesAsync, problem => _salesProblem = problem));
         var answering = Task.Run(() => RepeatAsync(AnswerAsync, problem => _answerProblem = problem));
         var keepingAlive = Task.Run(() => RepeatAsync(KeepAliveAsync, _ => { }));
-        _running = Task.WhenAll(polling, answering, keepingAlive);
+        var refusing = Task.Run(() => RepeatAsync(SendRefusalsAsync, _ => { }));
+        _running = Task.WhenAll(polling, answering, keepingAlive, refusing);
     }
 
     /// <summary>
@@ -66,6 +68,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     {
         await links.MeetAsync(stop);
         await owner.Listings.AnnounceAsync(stop);
+        _refusals.Forget();
         _salesProblem = null;
         Ring();
         long version = 0,
@@ -81,7 +84,12 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
 
             started = news.Started;
             KnownSale[] changed = [.. news.Sales.Select(sales.Take).OfType<KnownSale>()];
-            foreach (var order in version == 0 ? buyer.Unsent(sales) : [])
+            foreach (var own in changed.Where(sale => buyer.Find(sale.Id) is not null || owner.AgreedTo(sale.Id) is not null))
+            {
+                links.Folder.Keep(own.Facts);
+            }
+
+            foreach (var order in version == 0 ? buyer.Unsent(news.Sales, sales) : [])
             {
                 await IsolateAsync(order.Sale, () => links.Client.AskAsync(order.Request, stop));
             }
@@ -117,11 +125,25 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
         }
     }
 
+    /// <summary>Follows every change, of a sale or of the owner's datasets and decisions.</summary>
+    private async Task SendRefusalsAsync(CancellationToken stop)
+    {
+        long version = -1;
+        while (true)
+        {
+            version = await NewsAsync(version, Timeout.InfiniteTimeSpan, stop);
+            foreach (var sale in _salesProblem is null ? sales.All.Where(sale => sale.IsOpen) : [])
+            {
+                await IsolateAsync(sale.Id, () => _refusals.SendAsync(sale, stop));
+            }
+        }
+    }
+
     /// <summary>Shows presence while both polls are busy, and claims overdue refunds even while the server is down.</summary>
     private async Task KeepAliveAsync(CancellationToken stop)
     {
         await Task.Delay(Heartbeat, clock, stop);
-        foreach (var sale in sales.All)
+        foreach (var sale in links.HasMet ? sales.All : [])
         {
             await IsolateAsync(sale.Id, () => buyer.ReclaimAsync(sale, clock.GetUtcNow(), stop));
         }

@@ -60,6 +60,13 @@ internal sealed record OwnerRules
         return null;
     }
 
+    /// <summary>Whether a consent under earlier rules would now be refused, ask for more pay, or need a person.</summary>
+    public bool AreStricterFor(ModelRequest request, OwnerRules earlier)
+    {
+        bool isNewlyExcluded = ObjectionTo(request) is not null && earlier.ObjectionTo(request) is null;
+        return isNewlyExcluded || LeastPay > earlier.LeastPay || (AsksAlways && !earlier.AsksAlways);
+    }
+
     /// <summary>A hyphen joins words, so "non-commercial" does not have "commercial".</summary>
     private static bool HasWords(string purpose, string keyword)
     {

@@ -9,6 +9,8 @@ namespace DemoFl.Marketplace.Members;
 /// </summary>
 internal sealed class OwnerSide : IDisposable
 {
+    private const string HowToStayOut = "To stay out of it, stop this program until it is refunded.";
+
     /// <summary>Orders the decisions, so that a consent cannot overtake a refusal, a withdrawal or a change of rules.</summary>
     private readonly Lock _deciding = new();
 
@@ -51,13 +53,15 @@ internal sealed class OwnerSide : IDisposable
         }
     }
 
-    /// <summary>Changes a dataset's policy, which is not part of its listing.</summary>
+    /// <summary>Changes a dataset's policy, and takes back each consent that it would not have given, unless that sale has begun.</summary>
     /// <param name="table">The dataset's ID.</param>
     /// <param name="rules">The new policy.</param>
     /// <param name="replaced">The <see cref="OwnerRules.Version"/> that the user has seen; null to replace any.</param>
+    /// <param name="sales">The known sales.</param>
+    /// <returns>A sentence for the owner on each such consent.</returns>
     /// <exception cref="KeyNotFoundException">There is no such dataset.</exception>
     /// <exception cref="InvalidDataException">The policy has changed since.</exception>
-    public void Change(string table, OwnerRules rules, string? replaced)
+    public string[] Change(string table, OwnerRules rules, string? replaced, IEnumerable<KnownSale> sales)
     {
         using var scope = _deciding.EnterScope();
         if (replaced is not null && replaced != _tables[table].Rules.Version)
@@ -67,9 +71,31 @@ internal sealed class OwnerSide : IDisposable
             );
         }
 
+        // The consents go first, so that a crash cannot leave one beside rules that exclude it.
+        List<string> notices = [];
+        foreach (var sale in sales.Where(sale => StateOf(sale).State is RequestState.Initiated or RequestState.InProgress))
+        {
+            var agreed = _agreed[sale.Id];
+            if (agreed.Table != table || !rules.AreStricterFor(sale.Request, _tables[table].Rules))
+            {
+                continue;
+            }
+
+            if (MayChange(sale))
+            {
+                TakeBack(agreed);
+                notices.Add($"Your consent to “{sale.Request.Title}” is taken back, because you gave it under the earlier rules.");
+            }
+            else
+            {
+                notices.Add($"“{sale.Request.Title}” has begun under your earlier rules, so your consent is final. {HowToStayOut}");
+            }
+        }
+
         var changed = _tables[table] with { Rules = rules };
         _links.Folder.Change(changed);
         _tables[table] = changed;
+        return [.. notices];
     }
 
     /// <summary>Withdraws a dataset, unless a sale that is known to be unfinished uses it.</summary>
@@ -161,40 +187,27 @@ internal sealed class OwnerSide : IDisposable
 
     /// <summary>Declines a request, and takes back a consent to it. The owner can consent again while it is open.</summary>
     /// <exception cref="InvalidDataException">The sale has begun with the owner's consent.</exception>
-    public async Task DeclineAsync(KnownSale sale, CancellationToken stop)
+    public void Decline(KnownSale sale)
     {
-        lock (_deciding)
+        using var scope = _deciding.EnterScope();
+        var agreed = AgreedTo(sale.Id);
+        if (agreed is not null && !MayChange(sale))
         {
-            var agreed = AgreedTo(sale.Id);
-            if (agreed is not null && !MayChange(sale))
-            {
-                throw new InvalidDataException(
-                    "The sale has begun with your consent, which is now final. To stay out of it, stop this program until it is refunded."
-                );
-            }
+            throw new InvalidDataException($"The sale has begun with your consent, which is now final. {HowToStayOut}");
+        }
 
-            _links.Folder.AddDeclined(sale.Id);
-            _declined[sale.Id] = 0;
-            if (agreed is null)
-            {
-                return;
-            }
-
+        _links.Folder.AddDeclined(sale.Id);
+        _declined[sale.Id] = 0;
+        if (agreed is not null)
+        {
             // That consent may have been the one by which the rules agree to this buyer's later orders.
             _links.Folder.RemoveBuyer(sale.Request.Buyer);
-            _links.Folder.Forget(agreed);
-            _agreed.TryRemove(sale.Id, out _);
-        }
-
-        try
-        {
-            await _links.Client.RetractAsync(sale.Id, stop);
-        }
-        catch (MarketAwayException)
-        {
-            // The refusal is stored, and is sent when the market lists the consent again.
+            TakeBack(agreed);
         }
     }
+
+    /// <summary>Whether a person has ever declined a request.</summary>
+    public bool HasDeclined(KnownSale sale) => _declined.ContainsKey(sale.Id);
 
     /// <summary>Consents to a request on the user's behalf, also to one that was declined.</summary>
     /// <exception cref="InvalidDataException">The request is not open to this owner, or its rows are unsuitable.</exception>
@@ -228,6 +241,7 @@ internal sealed class OwnerSide : IDisposable
             }
 
             // Persist before sending, so that a crash cannot lose a consent that the market has.
+            _links.Folder.Keep(sale.Facts);
             _links.Folder.Keep(agreed);
             _agreed[sale.Id] = agreed;
             _links.Folder.AddBuyer(sale.Request.Buyer);
@@ -244,8 +258,8 @@ internal sealed class OwnerSide : IDisposable
     }
 
     /// <summary>
-    /// Handles a sale update without the user: consents where the policy allows, reports a price that is too low, and resends a lost
-    /// consent. A request that carries a warning always needs a person.
+    /// Handles a sale update without the user: consents where the policy allows, and resends a lost consent. A request that carries a
+    /// warning always needs a person.
     /// </summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
@@ -257,17 +271,9 @@ internal sealed class OwnerSide : IDisposable
                 await _links.Client.AgreeAsync(sale.Id, agreed.Consent, stop);
             }
         }
-        else if (sale.IsOpen && _declined.ContainsKey(sale.Id) && sale.Consents.Any(consent => consent.Owner == _links.Account))
-        {
-            await _links.Client.RetractAsync(sale.Id, stop);
-        }
         else if (MayAgreeUnasked(sale))
         {
             await AgreeAsync(sale, isUnasked: true, stop);
-        }
-        else if (IsPricedOut(sale))
-        {
-            await _links.Client.ReportPricedOutAsync(sale.Id, stop);
         }
     }
 
@@ -315,6 +321,13 @@ internal sealed class OwnerSide : IDisposable
     /// <summary>Before the first contact, calls cannot be signed. The worker announces all datasets after it.</summary>
     private Task AnnounceAsync(CancellationToken stop) => _links.HasMet ? Listings.AnnounceIfReachableAsync(stop) : Task.CompletedTask;
 
+    /// <summary><see cref="OwnRefusals"/> tells the market.</summary>
+    private void TakeBack(AgreedSale agreed)
+    {
+        _links.Folder.Forget(agreed);
+        _agreed.TryRemove(agreed.Sale, out _);
+    }
+
     private void Forget(string table)
     {
         using var scope = _deciding.EnterScope();
@@ -351,24 +364,6 @@ internal sealed class OwnerSide : IDisposable
 
         bool isAllowed = StateOf(sale) is { State: RequestState.Ready, Table.Rules.AsksAlways: false };
         return isAllowed && _links.Folder.KnownBuyers.Contains(sale.Request.Buyer);
-    }
-
-    /// <summary>Whether the least pay is the only reason why the policy declines a request.</summary>
-    private bool IsPricedOut(KnownSale sale)
-    {
-        if (sale.Request.Buyer == _links.Account || _declined.ContainsKey(sale.Id))
-        {
-            return false;
-        }
-
-        if (StateOf(sale) is not { State: RequestState.Declined, Table: { } table })
-        {
-            return false;
-        }
-
-        bool hasEnoughRows = table.Rows >= 2 * sale.Columns.Names.Count;
-        var unpaid = table.Rules with { LeastPay = 0 };
-        return hasEnoughRows && unpaid.ObjectionTo(sale.Request) is null;
     }
 
     private OwnTable TableOf(AgreedSale agreed) =>

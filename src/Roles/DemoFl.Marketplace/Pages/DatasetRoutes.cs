@@ -23,7 +23,7 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
         api.MapPut("/tables/{table}/rules", (string table, RulesView rules, CancellationToken stop) =>
                 member.ChangeAsync(table, Of(rules), stop, rules.Version)
             )
-            .WithSummary("Changes a dataset's rules.");
+            .WithSummary("Changes a dataset's rules, and returns a sentence on each consent that was given under looser ones.");
         api.MapDelete("/tables/{table}", (string table, CancellationToken stop) => member.WithdrawAsync(table, stop))
             .WithSummary("Withdraws a dataset.");
         api.MapDelete("/tables/drafts/{draft}", (string draft) => File.Delete(uploads.PathOf(draft)))

@@ -33,6 +33,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
         }
 
         rows.Warns = false;
+        rows.CanBeMapped = false;
         rows.KeepsBlankRows = true;
         var text = new StringBuilder($"line,{FormulaGuard.Cell($"predicted {model.Task.Target.Name}")}\r\n");
         int count = 0;

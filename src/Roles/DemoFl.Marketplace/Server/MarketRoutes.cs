@@ -61,8 +61,10 @@ internal static class MarketRoutes
             .MapDelete("/sales/{sale}/consents", (Caller caller, string sale) => desk.Retract(caller.Account, Known(desk, sale)))
             .WithSummary("Takes back the caller's consent before the sale begins.");
         market
-            .MapPost("/sales/{sale}/priced-out", (Caller caller, string sale) => desk.PriceOut(caller.Account, Known(desk, sale)))
-            .WithSummary("Reports that the caller declines only because of its least pay.");
+            .MapPut("/sales/{sale}/refusal", (Caller caller, string sale, Refusal refusal) =>
+                desk.Refuse(caller.Account, Known(desk, sale), refusal.Cause)
+            )
+            .WithSummary("Reports whether the caller declines, and whether only because of its least pay.");
         market
             .MapPost("/sales/{sale}/order", (HttpContext http, Caller caller, string sale, OrderedSale ordered) =>
                 desk.OrderAsync(caller.Account, Known(desk, sale), ordered, http.RequestAborted)

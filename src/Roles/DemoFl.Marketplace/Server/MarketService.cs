@@ -15,8 +15,8 @@ internal sealed class MarketService : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly SaleRunner _runner;
 
-    /// <summary>The owners behind <see cref="SaleFacts.PricedOut"/>, guarded by each sale's lock. Not persisted.</summary>
-    private readonly ConcurrentDictionary<string, HashSet<Account>> _pricedOut = [];
+    /// <summary>The last report of each owner, by sale. Guarded by each sale's lock. Not persisted.</summary>
+    private readonly ConcurrentDictionary<string, Dictionary<Account, RefusalCause>> _refusals = [];
 
     private MarketService(MarketSettings settings, TimeProvider clock, MarketChain chain, MarketRoster? roster, ILogger<MarketService> log)
     {
@@ -108,7 +108,7 @@ internal sealed class MarketService : IAsyncDisposable
                 throw new InvalidDataException("The consent is another owner's, or to another request.");
             }
 
-            bool isOpen = facts is { Stage: SaleStage.Asking, IsClosed: false };
+            bool isOpen = IsOpen(facts);
             if (facts.Consents.Contains(consent) || (others.Contains(owner) && !isOpen))
             {
                 return facts;
@@ -129,32 +129,30 @@ internal sealed class MarketService : IAsyncDisposable
                 throw new InvalidDataException(dropped.Reason);
             }
 
-            return facts with
+            var agreed = facts with
             {
                 Consents = [.. ConsentsWithout(owner, facts), consent],
                 Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray(),
-                PricedOut = _pricedOut.GetValueOrDefault(sale, []).Except([.. others, owner]).Count(),
             };
+            return WithRefusals(agreed);
         });
     }
 
     /// <summary>Removes an owner's consent, unless the set of owners is final. That owner then refuses the draw.</summary>
     public SaleFacts Retract(Account owner, string sale) =>
-        Sales.Change(sale, facts =>
-            facts is { Stage: SaleStage.Asking, IsClosed: false } ? facts with { Consents = ConsentsWithout(owner, facts) } : facts
-        );
+        Sales.Change(sale, facts => IsOpen(facts) ? WithRefusals(facts with { Consents = ConsentsWithout(owner, facts) }) : facts);
 
-    /// <summary>Counts an owner that declines an open request because of its least pay.</summary>
-    public void PriceOut(Account owner, string sale) => Sales.Change(sale, facts =>
+    /// <summary>Counts an owner's refusal of an open request, or stops counting it. Only an owner with a listing can decline.</summary>
+    public void Refuse(Account owner, string sale, RefusalCause cause) => Sales.Change(sale, facts =>
         {
-            if (facts.Stage != SaleStage.Asking || facts.IsClosed || Members.Tables.All(t => t.Owner != owner))
+            if (!IsOpen(facts))
             {
                 return facts;
             }
 
-            var owners = _pricedOut.GetOrAdd(sale, _ => []);
-            owners.Add(owner);
-            return facts with { PricedOut = owners.Except(facts.Consents.Select(c => c.ReadConsent().Owner)).Count() };
+            bool isListed = Members.Tables.Any(table => table.Owner == owner);
+            _refusals.GetOrAdd(sale, _ => [])[owner] = isListed ? cause : RefusalCause.None;
+            return WithRefusals(facts);
         });
 
     /// <summary>Lets a sale start with fewer owners than ordered.</summary>
@@ -222,6 +220,15 @@ internal sealed class MarketService : IAsyncDisposable
         await _runner.DisposeAsync();
         Chain.Dispose();
     }
+
+    private SaleFacts WithRefusals(SaleFacts sale)
+    {
+        var consenting = sale.Consents.Select(consent => consent.ReadConsent().Owner);
+        var causes = _refusals.GetValueOrDefault(sale.Id, []).ExceptBy(consenting, report => report.Key).ToLookup(report => report.Value);
+        return sale with { PricedOut = causes[RefusalCause.Pay].Count(), Declined = causes[RefusalCause.Other].Count() };
+    }
+
+    private static bool IsOpen(SaleFacts sale) => sale is { Stage: SaleStage.Asking, IsClosed: false };
 
     private static SignedText[] ConsentsWithout(Account owner, SaleFacts sale) =>
         [.. sale.Consents.Where(consent => consent.ReadConsent().Owner != owner)];

@@ -9,6 +9,8 @@ import { improvement, many, number, orderState, units, until, withUnit } from '.
 
 const $ = id => document.getElementById(id)
 
+let newOrder = null
+
 export function drawOrders({ orders }) {
   keyed($('model-list'), orders, o => o.id, o => html('li', { class: 'card' }, html('div', { class: 'head' }, html('h2', {}, html('a', { href: `#/models/${o.id}` })), html('span', { class: 'chip' })), html('p', { class: 'facts' })), (card, o) => {
     const [state, kind] = orderState(o)
@@ -32,15 +34,11 @@ function detailOf(o) {
   }
 }
 
-export async function drawModel({ orders }, id) {
+export async function drawModel({ orders, me }, id) {
   const o = orders.find(order => order.id === id)
   for (const part of $('model').querySelectorAll('.columns')) set(part, { hidden: !o })
   if (!o) {
-    // The order is too new to be in the state, or the ID is unknown.
-    set($('model-title'), { text: 'One moment …' })
-    set($('model-detail'), { text: 'Your order is being submitted.' })
-    set($('model-progress'), { hidden: true })
-    $('model-buttons').replaceChildren()
+    drawUnknown(id, me)
     return
   }
   set($('model-title'), { text: o.sample < 1 ? `${o.title} (trial)` : o.title })
@@ -62,6 +60,23 @@ export async function drawModel({ orders }, id) {
   set($('result'), { hidden: !o.hasModel })
   set($('files'), { hidden: !o.hasModel })
   if (o.hasModel) await openModel(id)
+}
+
+/** Opens the page of an order that was just placed, and may not be in the state yet. */
+export function openNew(id) {
+  newOrder = id
+  location.hash = `#/models/${id}`
+}
+
+function drawUnknown(id, me) {
+  const isNew = id === newOrder
+  const absent = me.problem === null ? 'You have no order with this address.' : 'This app has no such order, and the market does not answer.'
+  set($('model-title'), { text: isNew ? 'One moment …' : 'Unknown order' })
+  set($('model-detail'), { text: isNew ? 'Your order is being submitted.' : absent })
+  set($('model-progress'), { hidden: true })
+  drawNotes($('model-notices'), [])
+  $('model-buttons').replaceChildren()
+  delete $('model-buttons').dataset.of
 }
 
 function drawButtons(o) {

@@ -2,6 +2,7 @@
 
 import { html, set } from '../console/draw.js'
 import { call, onSubmit } from './api.js'
+import { openNew } from './buyer.js'
 import { numberIn } from './numbers.js'
 import { columnBoxes, option, ticked } from './parts.js'
 import { many } from './words.js'
@@ -135,7 +136,7 @@ export function listen() {
       $('buy-differences').replaceChildren()
       delete $('owners').dataset.typed
       offers = null
-      location.hash = `#/models/${id}`
+      openNew(id)
     } finally {
       set(button, { text: 'Order the model' })
     }

@@ -44,8 +44,10 @@ function sentenceOf({ leastPay, purposes, buyers, asksAlways }) {
 export function rulesForm(table, card) {
   const fields = html('div')
   const changed = html('p', { class: 'warning', role: 'status', hidden: true })
+  const consents = html('p', { class: 'warning', role: 'status', hidden: true })
   const save = html('button', { type: 'button', text: 'Save the rules' })
-  const element = html('details', {}, html('summary', { text: 'Your rules' }), fields, changed, html('p', { class: 'buttons' }, save))
+  const buttons = html('p', { class: 'buttons' }, save)
+  const element = html('details', {}, html('summary', { text: 'Your rules' }), fields, changed, consents, buttons)
   let stored, form
 
   // The version that the fields were filled from, and the one that the next save may replace.
@@ -71,10 +73,11 @@ export function rulesForm(table, card) {
 
     // A refusal tells the user of the stored rules, so the next attempt may replace those.
     replaced = stored.version
-    await call('PUT', `api/tables/${table.id}/rules`, rules)
+    const notices = await call('PUT', `api/tables/${table.id}/rules`, rules)
     drawn = rules.version
     isEdited = false
-    element.open = false
+    element.open = notices.length > 0
+    set(consents, { hidden: notices.length === 0, text: notices.join(' ') })
     follow(stored)
   }))
   return { element, follow }
