@@ -109,7 +109,10 @@ internal static class ImputationScenarios
     public static readonly Dictionary<string, ImputationScenario> All = new()
     {
         ["linear, with an interaction and a square"] = new("y ~ b * x + I(x^2)", [("x", 0.5), ("I(x^2)", 0.5), ("b[T.yes]:x", 1)], Curved),
-        ["linear, with categories and a site without x"] = new("y ~ x + b + g + z + strata(site)", OfCategories(), c => Mixed(c, false)),
+        ["linear, with categories and a site without x"] = new("y ~ x + b + g + z + strata(site)", OfCategories(), c => Mixed(c, false))
+        {
+            Rows = ManyRows,
+        },
         ["linear, with a skewed outcome"] = new("y ~ b", [("b[T.yes]", 3)], Costs) { Keys = question => question with { Robust = true } },
         ["linear, with 1 / x"] = new("y ~ I(1 / x)", [("I(1 / x)", 1.5)], Reciprocal),
         ["linear, with a patient's value"] = new("y ~ x + z + (1 | person)", Plain, c => Visits(c, isConstant: true, isBinary: false)),
