@@ -48,6 +48,7 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
 
         var results = RunMany(scenario);
 
+        output.WriteLine($"{name}: {results.Length} of {Cohorts.Draws} studies are answered");
         List<string> failures = [];
         foreach (var (term, truth) in scenario.Truth)
         {
@@ -129,6 +130,23 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         var scenario = ImputationScenarios.All["linear, with a skewed outcome"] with { Formula = "y ~ b * z" };
 
         Assert.Contains("transform the outcome", RefusalOf(scenario, rows: 1_500), StringComparison.Ordinal);
+    }
+
+    /// <summary>An imputation would explain the wider arm's residuals by x, and so invent an interaction.</summary>
+    [Fact]
+    public void Impute_ArmsOfUnequalSpread_RefusesOnlyTheirInteraction()
+    {
+        var scenario = new ImputationScenario("y ~ x * b", [], chance =>
+        {
+            double x = chance.Normal();
+            double b = chance.Risk(0.5);
+            return [new(chance.Lost(x, signal: 0), 0, chance.Normal(x, 1 + b)) { B = b }];
+        });
+
+        var additive = EstimateOf(Run(scenario with { Formula = "y ~ x + b" }, imputations: 3, seed: 1, rows: 3_000), "x");
+
+        Assert.Contains("differ in their spread", RefusalOf(scenario, rows: 3_000), StringComparison.Ordinal);
+        Assert.InRange(additive.Value, 1 - (3 * additive.Error), 1 + (3 * additive.Error));
     }
 
     [Fact]
@@ -260,14 +278,21 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         return replay.Result ?? throw new InvalidOperationException($"Seed {seed} is refused: {replay.Refusal}");
     }
 
+    /// <summary>The results of the studies that are not refused.</summary>
     private static TaskResult[] RunMany(ImputationScenario scenario)
     {
         var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
-        return [.. seeds.Select(seed => Run(scenario, imputations: 5, seed, scenario.Rows))];
+        var question = scenario.QuestionOf(imputations: 5);
+        var results = seeds.Select(seed => StudyEngine.Run(question, scenario.SitesOf(seed, scenario.Rows)).Result);
+        return [.. results.OfType<TaskResult>()];
     }
 
-    private static double CoverageOf(TaskResult[] results, string term, double truth) =>
-        results.Select(result => EstimateOf(result, term)).Average(estimate => estimate.Low <= truth && truth <= estimate.High ? 1.0 : 0);
+    /// <summary>A refused study counts as one whose interval misses the truth.</summary>
+    private static double CoverageOf(TaskResult[] results, string term, double truth)
+    {
+        var estimates = results.Select(result => EstimateOf(result, term));
+        return estimates.Count(estimate => estimate.Low <= truth && truth <= estimate.High) / (double)Cohorts.Draws!.Value;
+    }
 
     /// <summary>Robust errors take propensity weights as known, so those intervals are wide even if no value is missing.</summary>
     private static double GreatestCoverageOf(ImputationScenario scenario, string term, double truth)

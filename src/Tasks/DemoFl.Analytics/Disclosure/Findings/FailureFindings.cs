@@ -54,7 +54,7 @@ internal sealed class FailureFindings
         var rules = analysis.ValueRules.Concat(analysis.Propensity?.Model.ValueRules ?? []).Concat(RulesOfImputation(analysis));
         foreach (var rule in rules.Where(rule => rule.Variable is { Source: not "", Fields.IsEmpty: false }))
         {
-            if (!rule.Allows(_bounds.Of(rule.Variable)) && !IsFixed(rule.Variable))
+            if (!rule.Allows(_bounds.Of(rule.Variable)) && !IsFixed(rule.Variable) && !IsBlank(rule.Variable))
             {
                 yield return About(holds: ValuesOf(rule.Variable).All(rule.Allows), rule.Variable);
             }
@@ -90,6 +90,9 @@ internal sealed class FailureFindings
 
     /// <summary>Whether a failure shows only that a column does not suit its role, as when an event has three codes.</summary>
     private bool IsFixed(RowExpression variable) => variable.Column is not null && HasFixedRows;
+
+    /// <summary>Whether the site has no value of any of a variable's columns, so that no row differs from another.</summary>
+    private bool IsBlank(RowExpression variable) => variable.Fields.All(field => _table[field].All(double.IsNaN));
 
     /// <summary>An approval covers other filters only if the rule holds in all of the project's rows, so that none can fail.</summary>
     private DisclosureFinding About(bool holds, params RowExpression[] variables)

@@ -70,7 +70,7 @@ internal sealed record ChainDesign(Imputation Imputation, ColumnSurvey Survey, I
         if (HasUnits || Imputation.Model.Propensity is not null || !Array.TrueForAll(Columns, column => IsMainEffect(column, analysis)))
         {
             throw new StudyRefusal(
-                $"the residuals of '{analysis.Name}' are skewed or vary with an imputed column, which biases the imputation of any "
+                $"the residuals of '{analysis.Name}' are skewed or differ in their spread, which biases the imputation of any "
                     + "linear model but one of plain main effects; transform the outcome, as by its logarithm, or use the complete cases"
             );
         }

@@ -9,7 +9,7 @@ internal static class NormalResiduals
     /// <summary>The skewness at which a coefficient can be off by a few percent.</summary>
     private const double MaxSkewness = 0.4;
 
-    /// <summary>The same for the relative change of the variance with one standard deviation of an imputed feature.</summary>
+    /// <summary>The same for the relative change of the variance with one standard deviation of a tested feature.</summary>
     private const double MaxTrend = 0.15;
 
     /// <summary>The standard errors beyond which a departure is no chance.</summary>
@@ -17,9 +17,9 @@ internal static class NormalResiduals
 
     public static int LengthOf(ChainModel model) => 1 + (2 * model.Features.Length);
 
-    /// <summary>The residuals' cubes, and each feature's score and information for the variance. A complete feature has zeros.</summary>
+    /// <summary>The residuals' cubes, and each feature's score and information for the variance. An untested one has zeros.</summary>
     /// <param name="residuals">They have a variance of 1.</param>
-    /// <param name="features">Each feature's values; null for one that no imputation changes.</param>
+    /// <param name="features">Each feature's values; null for one that is not tested.</param>
     public static double[] SumsOf(double[] residuals, IEnumerable<double[]?> features)
     {
         double[] surplus = Array.ConvertAll(residuals, residual => (residual * residual) - 1);

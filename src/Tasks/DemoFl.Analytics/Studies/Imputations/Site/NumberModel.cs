@@ -142,8 +142,10 @@ internal sealed class NumberModel : SiteModel, IColumnModel, ILikelihood
             return counts;
         }
 
-        var imputed = Model.Features.Select(feature => Rows.IsImputed(feature) ? Rows.ValuesOf(feature) : null);
-        return [.. counts, .. NormalResiduals.SumsOf(Residuals(), imputed)];
+        // A spread that varies with a complete column biases only its interactions with imputed ones.
+        var ofImputedTerms = Model.Features.Where(Rows.IsImputed).SelectMany(feature => feature.Values.Fields).ToHashSet();
+        var tested = Model.Features.Select(feature => ofImputedTerms.Overlaps(feature.Values.Fields) ? Rows.ValuesOf(feature) : null);
+        return [.. counts, .. NormalResiduals.SumsOf(Residuals(), tested)];
     }
 
     private double[] Residuals()
