@@ -12,7 +12,7 @@ internal static partial class AtRiskLabels
         "(right |administrative(ly)? )?censor(ed|ing)?|cens|(still )?(alive|living|at risk|ongoing|active|waiting|in follow ?up)"
         + "|surviv(ed|ing|or)|not (dead|deceased)|none|no events?|(event|disease|relapse|recurrence|progression) ?free"
         + "|(no|without) (evidence of )?(disease|relapse|recurrence|progression)|ned|alive with disease|alive and well|healthy|absent"
-        + "|lost( to (follow ?up|fu))?|loss to follow ?up|ltfu|withdrew consent|consent withdrawn|retained"
+        + "|lost to (follow ?up|fu)|loss to follow ?up|ltfu|withdrew consent|consent withdrawn|retained"
         + "|end of (study|follow ?up)|study end|last (contact|follow ?up)"
         + "|zensiert|lebend|lebt|überlebt|kein ereignis|censuré|vivante?|perdu de vue|censurado|viv[oa]"
         + "|levend|levande|żyje|жив|生存|存活";

@@ -8,9 +8,8 @@ internal static class SiteValueCheck
 {
     /// <param name="study">The question.</param>
     /// <param name="table">The site's columns.</param>
-    /// <param name="minRows">The fewest persons on whom a refusal may depend.</param>
     /// <exception cref="NoAnswerException">The result would be wrong.</exception>
-    public static void Require(Study study, OwnerTable table, int minRows)
+    public static void Require(Study study, OwnerTable table)
     {
         var analysis = study.Analysis;
         var used = analysis.Variables.Concat(analysis.Propensity?.Model.Variables ?? []);
@@ -18,11 +17,6 @@ internal static class SiteValueCheck
         if (UtcTimes.FindMisread(analysis.Schema, table.FieldsInUtc, used) is { } field)
         {
             throw new NoAnswerException(UtcTimes.Told(field));
-        }
-
-        if (analysis.Survival is not null)
-        {
-            OtherCauses.RequireDeclared(analysis.Question, table, minRows);
         }
     }
 }

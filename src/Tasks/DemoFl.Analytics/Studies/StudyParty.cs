@@ -256,8 +256,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var snapshot = _snapshot?.Question == question ? _snapshot : ReadTable(order, study, cancellation);
         if (snapshot.Selection is null)
         {
-            // An analyst could vary the question's own minimum until a refusal shows a count.
-            SiteValueCheck.Require(study, snapshot.Table, minRows);
+            SiteValueCheck.Require(study, snapshot.Table);
         }
 
         var log = snapshot.Log;

@@ -43,6 +43,7 @@ public sealed class SurvivalMeaningTests : InMemoryFolderTests
     [InlineData("censored|non-relapse mortality|relapse", "non-relapse mortality")]
     [InlineData("censored|discharged alive|relapse", "discharged alive")]
     [InlineData("ongoing|live birth|relapse", "live birth")]
+    [InlineData("ongoing|lost|relapse", "lost")]
     [InlineData("mortality|relapse", "mortality")]
     public void Make_AnOutcomeWithAHarmlessWord_IsRefused(string categories, string refused)
     {
@@ -82,6 +83,26 @@ public sealed class SurvivalMeaningTests : InMemoryFolderTests
         Assert.Equal(isRefused, refusal is not null);
     }
 
+    [Theory]
+    [InlineData("cause_code == 1", 3, false)]
+    [InlineData("cause_code == 1", 4, true)]
+    [InlineData("cause_code == 0", 3, false)]
+    [InlineData("cause_code == 0", 4, true)]
+    public async Task Ask_ACodeThatIsRareAtEachSite_IsJudgedInTheTotal(string happened, int persons, bool isRefused)
+    {
+        foreach (var rows in Sites.Rows)
+        {
+            rows.Clear();
+            rows.AddRange(Enumerable.Range(1, 60).Select(days => $"drug,50,{days},censored,0,1,false,,alive,{days % 2},,"));
+            rows.AddRange(Enumerable.Range(1, persons).Select(days => $"drug,50,{days},censored,0,1,false,,alive,7,,"));
+        }
+
+        var refusal = await Record.ExceptionAsync(() => AskAsync($"survival | formula=Surv(days, {happened}) ~ 1"));
+
+        Assert.Equal(isRefused, refusal?.Message.Contains("has further codes", StringComparison.Ordinal) == true);
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
     [Fact]
     public async Task Ask_TheEventsCodeIsRareAtEverySite_TheOtherCodesAreStillJudged()
     {
@@ -118,7 +139,7 @@ public sealed class SurvivalMeaningTests : InMemoryFolderTests
     [InlineData("cox | formula=Surv(days, code %in% 1) ~ arm | at=arm", "code")]
     [InlineData("survival | formula=Surv(days, cause_code %in% 1) ~ 1", "cause_code")]
     [InlineData("survival | formula=Surv(days, age == 50) ~ 1", "age")]
-    public async Task Ask_ACodeIsNeitherCompetingNorCensoring_IsRefusedByTheSites(string job, string column) =>
+    public async Task Ask_ACodeIsNeitherCompetingNorCensoring_IsRefused(string job, string column) =>
         Assert.Contains($"'{column}' has further codes", await Sites.RefusalAsync($"{job} | level=audited"), StringComparison.Ordinal);
 
     [Theory]

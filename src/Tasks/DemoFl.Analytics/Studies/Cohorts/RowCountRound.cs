@@ -2,8 +2,9 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>
 /// The round that counts a cohort, in three words: its rows, the rows with missing values, and the sites with rows. A further word for each
-/// of <see cref="Analysis.Described"/> counts the sites with values, and the coordinator stores the indices of those with only one. In a
-/// plan, the words of <see cref="SparseSets"/> follow.
+/// of <see cref="Analysis.Described"/> counts the sites with values, and the coordinator stores the indices of those with only one. A
+/// survival analysis adds <see cref="OtherCauses.CountUndeclared"/>, and a total that refuses it is stored as three zeros. In a plan, the
+/// words of <see cref="SparseSets"/> follow.
 /// </summary>
 internal static class RowCountRound
 {
@@ -14,15 +15,23 @@ internal static class RowCountRound
 
     private const long SiteMask = (1L << SiteBits) - 1;
 
+    /// <exception cref="StudyRefusal">The outcome has codes whose meaning the question does not give.</exception>
     public static async Task<CohortCounts> AskAsync(Study study)
     {
         var described = study.State.Parties.Length > 1 ? study.Analysis.Described : [];
-        var round = new StudyRound.Counts(CohortWords + described.Length, IsExact: true, Count)
+        bool hasCauses = study.Analysis.Survival is not null;
+        int wordOfCauses = CohortWords + described.Length;
+        var round = new StudyRound.Counts(hasCauses ? wordOfCauses + 1 : wordOfCauses, IsExact: true, Count)
         {
             Redact = Stored,
             FewestStored = CohortWords,
         };
         double[] sums = await (study.State.Question.IsApproved ? AskWithConsentAsync(study, round) : study.Sums.AskAsync(round));
+        if (hasCauses && sums is [0, 0, 0])
+        {
+            throw OtherCauses.RefusalOfCodes(study.State.Question);
+        }
+
         long shared = (long)sums[2];
         return study.Counts with
         {
@@ -38,11 +47,17 @@ internal static class RowCountRound
             long missing = study.IsStrict ? rows.NoisyMissing : rows.Missing;
             long withoutFollowUp = EmptyFollowUp.CountAt(study, rows);
             var haveValues = described.Select(column => Array.TrueForAll(rows[column], double.IsNaN) ? 0L : 1);
-            return [rows.Count, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits), .. haveValues];
+            long[] undeclared = hasCauses ? [OtherCauses.CountUndeclared(study.State.Question, rows.Table)] : [];
+            return [rows.Count, missing, Math.Sign(rows.Count) + (withoutFollowUp << SiteBits), .. haveValues, .. undeclared];
         }
 
         long[] Stored(long[] counts)
         {
+            if (hasCauses && counts[wordOfCauses] >= study.MinRows)
+            {
+                return new long[CohortWords];
+            }
+
             bool keepsFollowUp = study.SmallCells.IsSurelySome(counts[2] >> SiteBits);
             long shared = keepsFollowUp ? counts[2] : counts[2] & SiteMask;
             var atOneSite = Enumerable.Range(0, described.Length).Where(column => counts[CohortWords + column] == 1);

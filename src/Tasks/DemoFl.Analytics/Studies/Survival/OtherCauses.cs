@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -7,12 +6,16 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>
 /// Refuses risks and curves that would take another outcome for censoring without being told to, as <c>status == "relapse"</c> does with
 /// deaths. That overstates a risk, whereas a cause-specific hazard ratio is right. The schema lists a column's categories, so those are
-/// judged when a job is made. It does not list the codes of a number, so each site judges its own.
+/// judged when a job is made. It does not list the codes of a number, so each site counts its persons with an
+/// undeclared one, and the total decides.
 /// </summary>
 internal sealed class OtherCauses
 {
     /// <summary>The most frequent values of a number that are judged one by one.</summary>
     private const int MaxCodes = 10;
+
+    /// <summary>The persons with which a value is a code and no measurement. An analyst could vary min-rows until it shows a count.</summary>
+    private const int PersonsOfCode = 10;
 
     private const int NamesShown = 5;
 
@@ -55,6 +58,8 @@ internal sealed class OtherCauses
     /// <summary>The event's columns. The time is among them if follow-up is cut off, and has no outcomes.</summary>
     private IEnumerable<int> Fields => _outcome.Event.Fields.Except(_outcome.Time.Fields);
 
+    private int[] Numbers => [.. Fields.Where(number => _schema.Fields[number].IsNumeric)];
+
     private IEnumerable<int> ReadFields => _competing.Prepend(_outcome.Event).SelectMany(cause => cause.Fields);
 
     /// <summary>Judges the schema's categories.</summary>
@@ -75,47 +80,63 @@ internal sealed class OtherCauses
     }
 
     /// <summary>
-    /// Judges the codes in a site's whole columns. The filter selects no rows for this, and a code of fewer than
-    /// <paramref name="minRows"/> persons is ignored, so a refusal cannot be aimed at a person.
+    /// A site's persons whose code is declared neither as competing nor as censoring, up to min-rows. The filter selects no rows for this,
+    /// so a refusal cannot be aimed at a person.
     /// </summary>
-    /// <exception cref="NoAnswerException">One is declared neither as competing nor as censoring.</exception>
-    public static void RequireDeclared(StudyQuestion question, OwnerTable table, int minRows)
+    public static int CountUndeclared(StudyQuestion question, OwnerTable table)
     {
         // The conditions that are bound here count no rows, so they stay out of the scope from which a site logs its sets.
-        if (Of(Analysis.Of(question)) is not { } causes)
+        if (Of(Analysis.Of(question)) is not { Numbers: not [] } causes)
         {
-            return;
+            return 0;
         }
 
         var values = causes.Categories();
-        int[] numbers = [.. causes.Fields.Where(field => causes._schema.Fields[field].IsNumeric)];
-        foreach (int field in numbers)
+        foreach (int field in causes.Numbers)
         {
             double[] column = table[field];
             var byCode = table.All.Where(row => !double.IsNaN(column[row])).GroupBy(row => column[row]);
             var ranked = byCode.OrderByDescending(rows => rows.Count()).ToList();
-            bool hasManyCodes = AreEnough(ranked.Skip(MaxCodes).SelectMany(rows => rows));
-            double[] codes = [.. ranked.Take(MaxCodes).Where(AreEnough).Select(rows => rows.Key)];
-            if (!hasManyCodes && codes is not [] && Array.TrueForAll(codes, double.IsInteger))
+            bool selectsCodes = causes.SelectsCodesOf(field);
+            if (PersonsIn(ranked.Skip(MaxCodes).SelectMany(rows => rows)) >= PersonsOfCode)
+            {
+                if (selectsCodes && causes._censoring is [])
+                {
+                    return question.MinRows;
+                }
+
+                continue;
+            }
+
+            double[] codes = [.. ranked.Take(MaxCodes).Where(rows => selectsCodes || IsFrequent(rows)).Select(rows => rows.Key)];
+            if (codes is not [] && (selectsCodes || Array.TrueForAll(codes, double.IsInteger)))
             {
                 values[field] = codes;
             }
-            else if (hasManyCodes && causes._censoring is [] && causes.SelectsCodesOf(field))
-            {
-                throw causes.RefusalOfCodes(field);
-            }
         }
 
-        if (numbers is not [] && causes.Undeclared(values) is [var first, ..])
+        var further = causes.Further(values);
+        var concerned = table.All.Where(row => Array.Exists(further, outcome => table[outcome.Field][row] == outcome.Value));
+        return Math.Min(question.MinRows, PersonsIn(concerned));
+
+        bool IsFrequent(IEnumerable<int> rows) => PersonsIn(rows) >= PersonsOfCode;
+
+        int PersonsIn(IEnumerable<int> rows) => table.Persons?.CountIn(rows) ?? rows.Count();
+    }
+
+    /// <summary>The refusal of a question whose sites together have min-rows such persons.</summary>
+    public static StudyRefusal RefusalOfCodes(StudyQuestion question)
+    {
+        if (Of(Analysis.Of(question)) is not { Numbers: [var first, ..] } causes)
         {
-            throw causes.RefusalOfCodes(first.Field);
+            throw StudyState.Invalid();
         }
 
-        bool AreEnough(IEnumerable<int> rows)
-        {
-            int persons = table.Persons?.CountIn(rows) ?? rows.Count();
-            return persons > 0 && persons >= minRows;
-        }
+        string names = string.Join(" or ", causes.Numbers.Select(field => $"'{causes._schema.Fields[field].Name}'"));
+        return new StudyRefusal(
+            $"{names} has further codes that would count as censored, which overstates the risk if they preclude the event; "
+                + $"name each in the key competing or censoring, with a condition such as {causes._schema.Fields[first].Name} == CODE"
+        );
     }
 
     /// <summary>Null if the result does not depend on why a row is without the event.</summary>
@@ -165,6 +186,22 @@ internal sealed class OtherCauses
         IEnumerable<double[]> RowsWith(Outcome outcome) => rows.Select(row => SyntheticRows.With(row, outcome.Field, outcome.Value));
     }
 
+    /// <summary>The undeclared values, without the first if it alone would stand for censoring. One typing error must not count all.</summary>
+    /// <param name="values">Each field's values, the most frequent first.</param>
+    private Outcome[] Further(Dictionary<int, double[]> values)
+    {
+        var undeclared = Undeclared(values);
+        if (undeclared is not [_, .. var rarer] || rarer is [])
+        {
+            return undeclared;
+        }
+
+        var withoutRarer = values.ToDictionary(column => column.Key, column => Without(column.Key, column.Value));
+        return Undeclared(withoutRarer) is [] ? rarer : undeclared;
+
+        double[] Without(int field, double[] own) => Array.FindAll(own, value => !rarer.Contains(new Outcome(field, value)));
+    }
+
     /// <summary>Whether the event needs certain integers in a field, and not a range.</summary>
     private bool SelectsCodesOf(int field)
     {
@@ -174,15 +211,6 @@ internal sealed class OtherCauses
         return !others.Any(IsEvent);
 
         IEnumerable<double> OtherValues(double[] row) => extremes.Append(row[field] + 0.5);
-    }
-
-    private NoAnswerException RefusalOfCodes(int field)
-    {
-        string name = _schema.Fields[field].Name;
-        return new NoAnswerException(
-            $"'{name}' has further codes that would count as censored, which overstates the risk if they preclude the event; "
-                + $"name each in the key competing or censoring, with a condition such as {name} == CODE"
-        );
     }
 
     private bool IsEvent(double[] row) => _outcome.Event.Evaluate(row) == 1;
