@@ -51,6 +51,9 @@ internal sealed class ColumnTally
     /// <summary>The decimal mark in the first rows.</summary>
     public DecimalMark Mark { get; private init; }
 
+    /// <summary>Whether its points are read as decimal ones, although they may well separate thousands.</summary>
+    public bool MayBeThousands { get; private init; }
+
     /// <summary>The categories that the file declares, or null.</summary>
     public DeclaredCategories? Declared { get; private set; }
 
@@ -214,6 +217,7 @@ internal sealed class ColumnTally
                     {
                         Unit = rows.UnitOf(i),
                         Mark = table.NumbersOf(i).Mark,
+                        MayBeThousands = table.AmbiguousNumber(i) is not null && table.SuggestsThousands(i, maximum: null),
                         IdentifiesPersons = c == personColumn,
                     }
             ),

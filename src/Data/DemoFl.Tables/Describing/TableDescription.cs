@@ -62,7 +62,14 @@ internal static class TableDescription
             return new SchemaField(column.Name, FieldType.Text);
         }
 
-        var field = FieldDraft.Of(column, isTarget).AsDrafted();
+        var field = FieldDraft.Of(column, isTarget);
+        if (column.MayBeThousands)
+        {
+            // Bounds decide a decimal mark, so those of a guess would confirm it.
+            field = field with { Minimum = null, Maximum = null };
+        }
+
+        field = field.AsDrafted();
         return isTarget && isAsked
             ? field with
             {

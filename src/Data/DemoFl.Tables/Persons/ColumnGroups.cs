@@ -85,12 +85,14 @@ internal sealed partial class ColumnGroups(TableReader table, int column)
 
             string[] texts = [.. _groups.Values.Select(group => group.Text)];
             bool areSerials = texts.All(text => SerialNumber().IsMatch(text) && text[0] == texts[0][0]);
-            return areSerials || texts.All(Hash().IsMatch) || PersonNames.EndsLikeIdentifier(Name);
+            return areSerials || AreHashes || PersonNames.EndsLikeIdentifier(Name);
         }
     }
 
     /// <summary>The sampled rows that are not the first of their group.</summary>
     private int SampledRepeats => _groups.Values.Sum(group => group.Sample.Count - 1);
+
+    private bool AreHashes => _groups.Values.All(group => Hash().IsMatch(group.Text));
 
     private bool AreLarge => 2 * _groups.Values.Count(group => group.Rows > MaxRows) > Math.Max(1, _groups.Count);
 
@@ -157,9 +159,10 @@ internal sealed partial class ColumnGroups(TableReader table, int column)
         // If nothing varies, the rows are mere copies.
         bool areCopies = steady == 0 && varying is [];
 
-        // The look of an identifier stands in for a second attribute, but never for the first, because diagnosis codes have it too.
+        // A serial number stands in for a second attribute, but not for the first, because diagnosis codes look alike. No code is a hash.
         bool isPlausible = areIdentifiers && !isDoubtful;
-        if (constant > 0 && !areCopies && (constant + steady >= 2 || isPlausible))
+        bool hasAttributes = constant > 0 && (constant + steady >= 2 || isPlausible);
+        if (!areCopies && (hasAttributes || (isPlausible && AreHashes)))
         {
             return PersonEvidence.Shown;
         }

@@ -46,7 +46,6 @@ public sealed class PersonDraftTests : FolderTests
 
     [Theory]
     [InlineData("who", "K-{0:D4}", 100, true)]
-    [InlineData("token", "{0:x8}-0000-4000-8000-00000000abcd", 100, true)]
     [InlineData("driver_id", "{0}", 100, true)]
     [InlineData("who", "K-{0:D4}", 297, false)]
     [InlineData("who", "K-{0:D4}", 20, false)]
@@ -68,6 +67,18 @@ public sealed class PersonDraftTests : FolderTests
         Assert.False(Proposes(PersonChoice.EachRow));
         Assert.False(Proposes(PersonChoice.Undecided with { Denied = [name] }));
         Assert.Null(Find(path, PersonChoice.Undecided));
+    }
+
+    [Fact]
+    public void FindPersons_RepeatedHashesWithoutAnAttribute_CountAndAreNotListed()
+    {
+        var random = new Random(1);
+        string path = Folder.Write("t.csv", Rows.Of("token,dose,y", 1_200, i => $"{i % 120:x8}{7:x24},{random.Next(50)},{random.Next(900)}"));
+
+        var schema = TableDescription.WithNotes(path, "y", new() { Person = PersonChoice.Undecided }).Schema;
+
+        Assert.Equal(120, Find(path, PersonChoice.Undecided)?.Count);
+        Assert.DoesNotContain($"{7:x24}", schema.ToJson(), StringComparison.Ordinal);
     }
 
     [Theory]

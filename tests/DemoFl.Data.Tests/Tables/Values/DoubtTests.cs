@@ -85,6 +85,16 @@ public sealed class DoubtTests : ValueTests
     }
 
     [Fact]
+    public void Read_WithASchemaDraftedFromTheSameDoubt_IsRefused()
+    {
+        string path = Folder.Write("t.csv", Rows.Of("x;y", 60, i => $"{1 + (i % 4)}.{650 + (5 * i)};{i}"));
+
+        var drafted = TableDescription.Of(path, "y");
+
+        Assert.Contains("decimal=comma", Assert.Throws<MisfitException>(() => Read(path, drafted)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Read_OneOutlierAmongThousands_DoesNotMakeThemDecimals() =>
         Assert.Throws<MisfitException>(() => Read(Numbers(',', "45.300|52.100|120.500"), Bounded(0, 100_000)));
 
