@@ -174,8 +174,10 @@ internal sealed class JobSchedule(TimeProvider clock, TimeSpan? slice = null)
         {
             var retry = Now + (FirstRetry * (1 << Math.Min(misses, MaxDoublings)));
             record.Setback = new Setback(misses + 1, retry, sites.Version, turn.Deadline);
-            var arriving = turn.Wait?.Sites.Where(site => site.IsAboutToJoin).Select(site => site.Site);
-            record.ShownTo.UnionWith(sites.Staying.Except(arriving ?? []));
+
+            // A site that is busy, is paused or refuses may yet have a request for its owner.
+            var unasked = turn.Wait?.Sites.Where(site => site.Cause != JobWait.Approval).Select(site => site.Site);
+            record.ShownTo.UnionWith(sites.Staying.Except(unasked ?? []));
         }
     }
 

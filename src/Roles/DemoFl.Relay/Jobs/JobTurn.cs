@@ -200,7 +200,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, QueuedJob record, Current
         bool expectsNode = shortage.ExpectsSite || ExpectsSpare(wait) || isGatheringAgain;
         bool isInGrace = (expectsNode && state.Stalled < JobSchedule.Grace) || _arrivals.AreRecent;
         bool isReading = Array.Exists(account.Sites, site => site.Cause == JobWait.Loading);
-        bool isBeingRead = record.Reads.See(isReading, clock.GetUtcNow()) && shortage.ExpectsSite;
+        bool isBeingRead = record.Reads.See(isReading, shortage.ExpectsSite, clock.GetUtcNow());
 
         // A query runs to its end, and its sites' reads are part of it. Starting a job's code keeps no node from other jobs.
         bool isAtWork = isBeingRead && shortage.ExpectsAllSites && entry.RunsBetweenRounds && job.Description.Code is null;

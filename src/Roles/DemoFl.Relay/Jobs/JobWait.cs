@@ -26,7 +26,4 @@ internal sealed record JobWait(string Site, string Cause, string Reason)
 
     /// <summary>Whether the site says that it will not join.</summary>
     public bool IsFinal { get; init; }
-
-    /// <summary>Whether the site is online, and at most has to read its dataset or start the job's code.</summary>
-    public bool IsAboutToJoin => Cause is NotJoined or Loading;
 }

@@ -102,7 +102,7 @@ internal sealed class PartyShortage
         return [.. _absent.Union(earlierSites).Union(members).Except(_present)];
     }
 
-    private bool IsAboutToJoin(string name) => Describe(name).IsAboutToJoin;
+    private bool IsAboutToJoin(string name) => Describe(name).Cause is JobWait.NotJoined or JobWait.Loading;
 
     private JobWait Describe(string name)
     {

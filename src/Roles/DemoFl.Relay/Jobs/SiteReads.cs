@@ -14,14 +14,17 @@ internal sealed class SiteReads
     private DateTimeOffset _lastSeen;
 
     /// <summary>Takes one look, and returns whether the reads still count. A site needs a moment after its read to join.</summary>
-    public bool See(bool isReading, DateTimeOffset now)
+    /// <param name="isReading">Whether a site reads.</param>
+    /// <param name="expectsSite">Whether one is about to join.</param>
+    /// <param name="now">The time.</param>
+    public bool See(bool isReading, bool expectsSite, DateTimeOffset now)
     {
         if (isReading)
         {
             _began ??= now;
             _lastSeen = now;
         }
-        else if (now - _lastSeen >= JobSchedule.Grace)
+        else if (!expectsSite || now - _lastSeen >= JobSchedule.Grace)
         {
             _began = null;
         }

@@ -105,11 +105,14 @@ public sealed class JobScheduleTests
         Assert.Null(_schedule.Challenger(First, Blocked, [Query], alone with { Version = 2 }));
     }
 
-    [Fact]
-    public void Yield_BeforeABusySiteHasLooked_ShowsTheJobAgainAtTheNextChange()
+    [Theory]
+    [InlineData(JobWait.NotJoined)]
+    [InlineData(JobWait.Paused)]
+    [InlineData(JobWait.Refused)]
+    public void Yield_BeforeASiteHasAskedItsOwner_ShowsTheJobAgainAtTheNextChange(string cause)
     {
         var alone = new SiteCensus(1, Version: 1) { Staying = ["south"], HasSettled = true };
-        var wait = new WaitAccount("0 of 3 parties joined", [new JobWait("south", JobWait.NotJoined, "not joined")]);
+        var wait = new WaitAccount("0 of 3 parties joined", [new JobWait("south", cause, Reason: "")]);
 
         _schedule.Yield(Query, Blocked with { Wait = wait }, alone);
 
@@ -133,11 +136,21 @@ public sealed class JobScheduleTests
         var start = _clock.GetUtcNow();
         var end = start + (5 * JobSchedule.Grace);
 
-        Assert.False(reads.See(isReading: false, start));
-        Assert.True(reads.See(isReading: true, start));
-        Assert.True(reads.See(isReading: true, end));
-        Assert.True(reads.See(isReading: false, end + (JobSchedule.Grace / 2)));
-        Assert.False(reads.See(isReading: false, end + JobSchedule.Grace));
+        Assert.False(reads.See(isReading: false, expectsSite: true, start));
+        Assert.True(reads.See(isReading: true, expectsSite: true, start));
+        Assert.True(reads.See(isReading: true, expectsSite: true, end));
+        Assert.True(reads.See(isReading: false, expectsSite: true, end + (JobSchedule.Grace / 2)));
+        Assert.False(reads.See(isReading: false, expectsSite: true, end + JobSchedule.Grace));
+    }
+
+    [Fact]
+    public void See_AReadLongAfterOneThatEndedInARequest_CountsAnew()
+    {
+        var reads = new SiteReads();
+        reads.See(isReading: true, expectsSite: true, _clock.GetUtcNow());
+
+        Assert.False(reads.See(isReading: false, expectsSite: false, _clock.GetUtcNow()));
+        Assert.True(reads.See(isReading: true, expectsSite: true, _clock.GetUtcNow() + SiteReads.Patience));
     }
 
     [Fact]
@@ -145,11 +158,11 @@ public sealed class JobScheduleTests
     {
         var reads = new SiteReads();
         var late = _clock.GetUtcNow() + SiteReads.Patience;
-        reads.See(isReading: true, _clock.GetUtcNow());
+        reads.See(isReading: true, expectsSite: true, _clock.GetUtcNow());
 
-        Assert.False(reads.See(isReading: true, late));
-        Assert.False(reads.See(isReading: false, late + JobSchedule.Grace));
-        Assert.True(reads.See(isReading: true, late + JobSchedule.Grace));
+        Assert.False(reads.See(isReading: true, expectsSite: true, late));
+        Assert.False(reads.See(isReading: false, expectsSite: true, late + JobSchedule.Grace));
+        Assert.True(reads.See(isReading: true, expectsSite: true, late + JobSchedule.Grace));
     }
 
     [Fact]
