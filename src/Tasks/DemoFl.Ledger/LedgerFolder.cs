@@ -18,6 +18,9 @@ internal sealed class LedgerFolder(string path)
     /// <summary>Whether the folder holds a ledger.</summary>
     public bool Exists => File.Exists(TermsFile);
 
+    /// <summary>Whether it holds a ledger, or the blocks of one that has lost its terms.</summary>
+    public bool HasFiles => Exists || (Directory.Exists(path) && Directory.EnumerateFiles(path, $"*{Ending}").Any());
+
     /// <summary>Creates a ledger.</summary>
     /// <exception cref="IOException">A ledger already exists, or the folder is not writable.</exception>
     public LedgerStart Begin(LedgerTerms terms)
@@ -108,7 +111,7 @@ internal sealed class LedgerFolder(string path)
 
     private IEnumerable<(LedgerState State, Block? Block)> Verify(Stack<long[]>? spares)
     {
-        if (!Exists)
+        if (!HasFiles)
         {
             throw new InvalidDataException($"{path} holds no ledger. Name the folder of a run with layout ledger.");
         }

@@ -71,13 +71,19 @@ public sealed class LedgerRunTests : FolderTests
     [Theory]
     [InlineData("00000002.block", "The blocks up to 1 are valid.")]
     [InlineData("terms.json", "No block is known to be valid.")]
+    [InlineData("terms.json", "No block is known to be valid.", true)]
     [InlineData("tip.json", "The blocks up to 3 are valid.")]
-    public async Task Show_AfterAFileIsDamaged_ReplacesThePageWithTheProblem(string file, string valid)
+    public async Task Show_AfterAFileIsDamaged_ReplacesThePageWithTheProblem(string file, string valid, bool isDeleted = false)
     {
         await RunAsync("rounds=3");
         string[] show = ["ledger", "show", Folder["run"], "--out", Folder["ledger.html"], "--data", Data];
         Assert.Equal(ExitCode.Success, (await ConsoleRun.InvokeAsync(show)).ExitCode);
-        File.WriteAllText(Folder["run", "ledger", file], "{");
+        File.Delete(Folder["run", "model.safetensors"]);
+        File.Delete(Folder["run", "ledger", file]);
+        if (!isDeleted)
+        {
+            File.WriteAllText(Folder["run", "ledger", file], "{");
+        }
 
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync(show);
 

@@ -102,8 +102,13 @@ internal sealed class LedgerCommand
             {
                 string path = parsed.GetRequiredValue(target);
                 var audit = At(parsed);
-                var examples = parsed.GetValue(data) is { } spec && audit.ReadTerms() is { } terms ? Load(spec, audit, terms) : null;
-                var history = LedgerHistory.Read(audit, examples, cancellation);
+                var history = LedgerHistory.Read(audit, examples: null, cancellation);
+                if (history.Problem is null && parsed.GetValue(data) is { } spec)
+                {
+                    // The examples are prepared by the model file, so that is verified first.
+                    history = LedgerHistory.Read(audit, Load(spec, audit), cancellation);
+                }
+
                 string page = new LedgerPage(history, TimeProvider.System.GetUtcNow()).Render();
                 WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(page)));
                 if (history.Problem is { } problem)
@@ -126,13 +131,14 @@ internal sealed class LedgerCommand
 
     /// <exception cref="CliException">The folder contains no ledger.</exception>
     private LedgerAudit At(ParseResult parsed) =>
-        new LedgerAudit(parsed.GetRequiredValue(_folder).ToString()) is var audit && new LedgerFolder(audit.BlocksFolder).Exists
+        new LedgerAudit(parsed.GetRequiredValue(_folder).ToString()) is var audit && new LedgerFolder(audit.BlocksFolder).HasFiles
             ? audit
             : throw new CliException($"{parsed.GetValue(_folder)} holds no ledger. Name the folder of a run with layout ledger.");
 
     /// <summary>Loads examples with the preprocessing that the ledger was trained with.</summary>
-    private static Dataset Load(string spec, LedgerAudit audit, LedgerTerms terms)
+    private static Dataset Load(string spec, LedgerAudit audit)
     {
+        var terms = audit.Last!.Terms;
         bool isTable = Datasets.IsTable(spec);
         if (isTable && audit.Model is null)
         {

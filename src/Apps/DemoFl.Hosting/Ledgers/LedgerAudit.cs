@@ -109,20 +109,6 @@ internal sealed class LedgerAudit(string folder)
             ?? (expected is null ? null : $"No block has the hash {expected}: blocks are missing at the end, or this is another chain.");
     }
 
-    /// <summary>Reads all but the blocks, and returns the terms; null if <see cref="Verify"/> has a problem to report.</summary>
-    public LedgerTerms? ReadTerms()
-    {
-        try
-        {
-            var terms = new LedgerFolder(BlocksFolder).States().First().Terms;
-            return ReadFiles(terms) is null ? terms : null;
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Reads the tip and the model file; returns their problem, or null.</summary>
     private string? ReadFiles(LedgerTerms terms)
     {
