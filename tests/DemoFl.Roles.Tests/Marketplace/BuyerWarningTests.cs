@@ -57,6 +57,23 @@ public sealed class BuyerWarningTests
     }
 
     [Fact]
+    public async Task Order_ThatAnOwnerDeclinesBeforeItLeaves_CountsThatOwnerOnce()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 4);
+        var owner = market.Owners.First();
+        string sale = await market.OrderAsync(steps: 40, owners: 3);
+        await market.Until(owner, m => m.Requests.ContainsKey(sale));
+        await owner.DeclineAsync(sale, default);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Declined == 1));
+        string table = owner.Tables.Single().Id;
+
+        await market.LeaveAsync(owner);
+        market.Server.Desk.Members.Withdraw(owner.Account, table);
+
+        Assert.Empty(await WarningsAsync(market));
+    }
+
+    [Fact]
     public async Task Order_TooFewSteps_IsWarnedOfInTheFormAndUntilPayment()
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 3);

@@ -27,6 +27,7 @@ public sealed class OwnerDecisionTests
         // Only a person overrules it.
         await owner.AgreeAsync(sale, default);
         Assert.Equal(RequestState.Initiated, owner.Owner.StateOf(owner.Known(sale)).State);
+        Assert.Empty(owner.Folder.Declined);
     }
 
     [Fact]

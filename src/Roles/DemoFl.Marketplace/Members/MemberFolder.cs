@@ -66,6 +66,8 @@ internal sealed class MemberFolder
 
     public void AddDeclined(string sale) => WriteLines(DeclinedFile, Declined.Append(sale));
 
+    public void RemoveDeclined(string sale) => WriteLines(DeclinedFile, Declined.Except([sale]));
+
     public IEnumerable<OwnTable> Tables => ReadAll("tables", "table.json", MemberJson.Default.OwnTable);
 
     public IEnumerable<AgreedSale> Agreed => ReadAll("agreed", "", MemberJson.Default.AgreedSale);

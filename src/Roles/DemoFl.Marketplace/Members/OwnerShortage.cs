@@ -6,13 +6,18 @@ namespace DemoFl.Marketplace.Members;
 internal static class OwnerShortage
 {
     /// <summary>The sentences for the buyer of an open order; null if enough owners can take part.</summary>
-    public static string? Of(KnownSale sale, OfferedColumns offered)
+    /// <param name="sale">The order.</param>
+    /// <param name="offered">The listings of the owners that are online.</param>
+    /// <param name="atOrder">Those when the order was placed.</param>
+    public static string? Of(KnownSale sale, OfferedColumns offered, OfferedColumns atOrder)
     {
         var leftOut = (sale.Facts.Dropped ?? []).Where(dropped => !dropped.MayReturn).Select(dropped => dropped.Owner);
-        var listed = offered.OwnersFor(sale.Columns).Select(table => table.Owner).Except(leftOut);
-        var agreed = sale.Consents.Select(consent => consent.Owner);
+        var listed = OwnersIn(offered).Union(sale.Consents.Select(consent => consent.Owner));
+
+        // An owner that has declined and gone offline is no longer listed, and must not be subtracted twice.
         int declined = sale.Facts.Declined;
-        int able = Math.Max(sale.Facts.Consents.Count, listed.Union(agreed).Count() - sale.Facts.PricedOut - declined);
+        int willing = listed.Union(OwnersIn(atOrder)).Count() - sale.Facts.PricedOut - declined;
+        int able = Math.Max(sale.Facts.Consents.Count, Math.Min(listed.Count(), willing));
         if (able >= sale.Request.Owners)
         {
             return null;
@@ -29,5 +34,7 @@ internal static class OwnerShortage
         return able >= ModelRequest.FewestOwners
             ? $"{count} It starts only if you begin with fewer, or if {further}."
             : $"{count} It cannot start unless {further}. Cancel it, and order fewer columns or at a higher price.";
+
+        IEnumerable<Account> OwnersIn(OfferedColumns listings) => listings.OwnersFor(sale.Columns).Select(t => t.Owner).Except(leftOut);
     }
 }

@@ -84,7 +84,7 @@ internal sealed class OwnerSide : IDisposable
             if (MayChange(sale))
             {
                 TakeBack(agreed);
-                notices.Add($"Your consent to “{sale.Request.Title}” is taken back, because you gave it under the earlier rules.");
+                notices.Add($"Your consent to “{sale.Request.Title}” is taken back, and your new rules apply to that request.");
             }
             else
             {
@@ -206,7 +206,7 @@ internal sealed class OwnerSide : IDisposable
         }
     }
 
-    /// <summary>Whether a person has ever declined a request.</summary>
+    /// <summary>Whether a person has declined a request.</summary>
     public bool HasDeclined(KnownSale sale) => _declined.ContainsKey(sale.Id);
 
     /// <summary>Consents to a request on the user's behalf, also to one that was declined.</summary>
@@ -245,6 +245,10 @@ internal sealed class OwnerSide : IDisposable
             _links.Folder.Keep(agreed);
             _agreed[sale.Id] = agreed;
             _links.Folder.AddBuyer(sale.Request.Buyer);
+            if (_declined.TryRemove(sale.Id, out _))
+            {
+                _links.Folder.RemoveDeclined(sale.Id);
+            }
         }
 
         try

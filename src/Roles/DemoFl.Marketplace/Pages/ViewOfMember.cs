@@ -185,7 +185,8 @@ internal sealed class ViewOfMember(Member member)
     {
         try
         {
-            return sale.IsOpen ? OwnerShortage.Of(sale, await member.OfferedAsync(stop)) : null;
+            var atOrder = member.Buyer.Find(sale.Id)?.Listings ?? [];
+            return sale.IsOpen ? OwnerShortage.Of(sale, await member.OfferedAsync(stop), new OfferedColumns(atOrder)) : null;
         }
         catch (Exception e) when (e is MarketAwayException or InvalidDataException)
         {
