@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.Protocol;
 
@@ -12,8 +13,8 @@ internal sealed record Pseudonym(RoundKey Round, ReadOnlyMemory<byte> Key, ReadO
     /// <summary>Encoded size in bytes.</summary>
     public const int Size = RoundKey.Size + IdentityPublicKey.Size + BlindSigner.Size;
 
-    /// <summary>Display name and sort key within a block.</summary>
-    public string Name => Convert.ToHexStringLower(IdentityPublicKey.IdOf(Key.Span).AsSpan(0, 8));
+    /// <summary>Display name and sort key within a block. A damaged key has one too, by which its rejection names it.</summary>
+    public string Name => Convert.ToHexStringLower(SHA256.HashData(Key.Span).AsSpan(0, 8));
 
     /// <summary>Whether a party has admitted it to the block after the given parent.</summary>
     public bool IsAdmitted(LedgerTerms terms, Hash256 last) =>
