@@ -65,10 +65,10 @@ public sealed class BuyerWarningTests
         await market.Until(owner, m => m.Requests.ContainsKey(sale));
         await owner.DeclineAsync(sale, default);
         await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Declined == 1));
-        string table = owner.Tables.Single().Id;
 
+        // The market drops an absent owner's listing only after a while.
+        await owner.Links.Client.WithdrawAsync(owner.Tables.Single().Id, default);
         await market.LeaveAsync(owner);
-        market.Server.Desk.Members.Withdraw(owner.Account, table);
 
         Assert.Empty(await WarningsAsync(market));
     }

@@ -64,7 +64,12 @@ public sealed class OwnerDecisionTests
         await market.Until(owner, m => m.Requests.ContainsKey(sale));
         await owner.AgreeAsync(sale, default);
         await market.Until(market.Buyer, m => m.Sales.Any(known => known.Facts.Consents.Count == 1));
-        var rules = new OwnerRules { Purposes = purpose is "" ? [] : [purpose], LeastPay = pay, AsksAlways = asks };
+        var rules = new OwnerRules
+        {
+            Purposes = purpose is "" ? [] : [purpose],
+            LeastPay = pay,
+            AsksAlways = asks,
+        };
 
         string[] notices = await owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
 

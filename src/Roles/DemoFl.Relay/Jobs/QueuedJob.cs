@@ -28,7 +28,7 @@ internal sealed class QueuedJob(JobEntry entry)
     /// <summary>The names of the sites that are known to have joined the job. It only grows, so that a lost site can be named.</summary>
     public HashSet<string> Sites { get; } = [];
 
-    /// <summary>The staying sites that have joined the job or asked their owners about it, or that it does not need. It only grows.</summary>
+    /// <summary>The staying sites that have joined the job or asked their owners about it, or that it does not need.</summary>
     public HashSet<string> ShownTo { get; } = [];
 
     /// <inheritdoc cref="SiteReads"/>

@@ -73,7 +73,10 @@ public sealed class PersonDraftTests : FolderTests
     public void FindPersons_RepeatedHashesWithoutAnAttribute_CountAndAreNotListed()
     {
         var random = new Random(1);
-        string path = Folder.Write("t.csv", Rows.Of("token,dose,y", 1_200, i => $"{i % 120:x8}{7:x24},{random.Next(50)},{random.Next(900)}"));
+        string path = Folder.Write(
+            "t.csv",
+            Rows.Of("token,dose,y", 1_200, i => $"{i % 120:x8}{7:x24},{random.Next(50)},{random.Next(900)}")
+        );
 
         var schema = TableDescription.WithNotes(path, "y", new() { Person = PersonChoice.Undecided }).Schema;
 

@@ -107,6 +107,7 @@ public sealed class SiteExposureTests : InMemoryFolderTests
     [InlineData("cox | formula=Surv(years, status == 2) ~ change | derive=years = round(bp / 12, 1)")]
     [InlineData("cox | formula=Surv(age, bp, died) ~ change | where=bp > 140")]
     [InlineData("cox | formula=Surv(bp, died) ~ log(age) + cut(change, c(-Inf, 0, Inf)) | imputations=2")]
+    [InlineData("cox | formula=Surv(bp, died) ~ log(lab + 1) | imputations=2")]
     public async Task Ask_NoValueCanMakeItFail_HasNoSuchFinding(string question)
     {
         var project = Project();

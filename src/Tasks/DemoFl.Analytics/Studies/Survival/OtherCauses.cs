@@ -14,7 +14,7 @@ internal sealed class OtherCauses
     /// <summary>The most frequent values of a number that are judged one by one.</summary>
     private const int MaxCodes = 10;
 
-    /// <summary>The persons with which a value is a code and no measurement. An analyst could vary min-rows until it shows a count.</summary>
+    /// <summary>So many persons make a value a code. It is not min-rows, which an analyst could vary until it shows a count.</summary>
     private const int PersonsOfCode = 10;
 
     private const int NamesShown = 5;
@@ -108,7 +108,8 @@ internal sealed class OtherCauses
                 continue;
             }
 
-            double[] codes = [.. ranked.Take(MaxCodes).Where(rows => selectsCodes || IsFrequent(rows)).Select(rows => rows.Key)];
+            var judged = ranked.Take(MaxCodes).Where(rows => selectsCodes || IsFrequent(rows));
+            double[] codes = [.. judged.Select(rows => rows.Key)];
             if (codes is not [] && (selectsCodes || Array.TrueForAll(codes, double.IsInteger)))
             {
                 values[field] = codes;
@@ -186,7 +187,7 @@ internal sealed class OtherCauses
         IEnumerable<double[]> RowsWith(Outcome outcome) => rows.Select(row => SyntheticRows.With(row, outcome.Field, outcome.Value));
     }
 
-    /// <summary>The undeclared values, without the first if it alone would stand for censoring. One typing error must not count all.</summary>
+    /// <summary>The undeclared values, without the first if it alone would stand for censoring, as beside a typing error.</summary>
     /// <param name="values">Each field's values, the most frequent first.</param>
     private Outcome[] Further(Dictionary<int, double[]> values)
     {
