@@ -46,11 +46,12 @@ internal sealed record Gate
             return new Verdict([]);
         }
 
+        var watch = Project?.Watch();
         using var listing = Job is null ? null : Requests?.Lock();
         Objection[] denials = [.. open.Select(DenialOf).OfType<Objection>()];
         if (Array.Exists(denials, denial => denial.Blocks))
         {
-            return new Verdict(denials);
+            return new Verdict(denials) { HasProjectChanged = watch };
         }
 
         Section[] undecided = [.. open.Except(denials.Select(denial => denial.Section))];
@@ -67,7 +68,7 @@ internal sealed record Gate
             NoteUse(section.Place, decision.Ask);
         }
 
-        return new Verdict([.. byApproval[false], .. denials], request);
+        return new Verdict([.. byApproval[false], .. denials], request) { HasProjectChanged = watch };
     }
 
     /// <summary>The same in a round. If the job waits, the node leaves the run instead of declining, so other jobs go on.</summary>
@@ -196,7 +197,7 @@ internal sealed record Gate
     {
         var (place, ask) = section;
         var store = new DecisionStore(place);
-        if (!store.Update(ask.Id, known => Stands(known, ask) && !LacksNarrowing(known) ? null : PendingAfter(known, section)))
+        if (!store.Update(ask.Id, known => Stands(known, ask) ? null : PendingAfter(known, ask)))
         {
             return false;
         }
@@ -208,10 +209,6 @@ internal sealed record Gate
 
         store.Prune();
         return true;
-
-        // A migrated version of a project has inherited nothing from the others.
-        bool LacksNarrowing(Decision? known) =>
-            known is { State: RequestState.Pending, Narrowed: null } && OwnedProject.InheritedScope(section) is not null;
 
         // Another announcement under a job's number ends the request or the approval of the earlier one, but not its denial.
         bool IsReplaced(Decision other)
@@ -230,13 +227,12 @@ internal sealed record Gate
             _ => false,
         };
 
-    private static Decision PendingAfter(Decision? known, Section section) =>
-        new(section.Ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
+    private Decision PendingAfter(Decision? known, Ask ask) =>
+        new(ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
         {
             WasDenied = known is { IsRefusal: true } or { WasDenied: true },
             IsRevoked = known is { IsRevoked: true },
-            Narrowed = known?.Narrowed ?? OwnedProject.InheritedScope(section),
-            InheritsNarrowing = known is null or { InheritsNarrowing: true },
+            Proposals = known?.Proposals ?? (ask.Kind == AskKind.Project && Job is not null ? [Job.Run] : null),
         };
 }
 

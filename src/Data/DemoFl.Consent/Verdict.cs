@@ -22,12 +22,15 @@ internal sealed record Verdict(Objection[] Objections, Request? Request = null)
     /// <summary>The first objection that stops the job; null if it may go on.</summary>
     public Objection? Blocking => Array.Find(Objections, objection => objection.Blocks);
 
-    /// <summary>Whether a blocking decision has changed or cannot be read, so that the job should ask again.</summary>
+    /// <summary>See <see cref="ProjectGrant.Watch"/>; null outside a project.</summary>
+    public Func<bool>? HasProjectChanged { get; init; }
+
+    /// <summary>Whether a blocking decision or the job's project has changed or cannot be read, so that the job should ask again.</summary>
     public bool IsOutdated()
     {
         try
         {
-            return Objections.Where(objection => objection.Blocks).Any(HasChanged);
+            return Objections.Where(objection => objection.Blocks).Any(HasChanged) || HasProjectChanged?.Invoke() == true;
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException)
         {

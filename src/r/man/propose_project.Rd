@@ -41,7 +41,8 @@ and how many have \code{approved}, and its \code{purpose}.
 The others return a list of class \code{demofl_project}, which shows the project at the time of the call:
 \item{sites}{A data frame of each \code{site}, its \code{state}, the \code{questions}, \code{calls}, \code{numbers}, \code{released_rows}
 and \code{rounds} that remain, the \code{reason} of a refusal, and the terms that its owner has \code{narrowed}. The state is
-\code{"approved"}, \code{"pending"}, \code{"denied"}, \code{"ended"}, \code{"refused"} by a policy, \code{"unasked"}, \code{"offline"}, or
+\code{"approved"}, \code{"pending"}, \code{"denied"}, \code{"replaced"} by another version, \code{"ended"},
+\code{"refused"} by a policy, \code{"unasked"}, \code{"offline"}, or
 \code{"unavailable"} if the site has approved but cannot take part, as when it is paused.
 The limits are \code{NA} unless the site has approved.}
 \item{columns}{A data frame of each column's \code{name}, \code{type}, \code{categories}, \code{title} and \code{unit}.}

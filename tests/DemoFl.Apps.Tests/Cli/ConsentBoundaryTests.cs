@@ -27,7 +27,7 @@ public sealed class ConsentBoundaryTests
     public void Decisions_OutsideConsent_AreMadeOnlyByTheOwnersCommands()
     {
         Type[] ofOwner = [typeof(Desk), typeof(FiledSection), typeof(OwnedProject)];
-        Assert.Equal(["demofl"], UsersOf(used => ofOwner.Contains(used.DeclaringType) && used.Name is "Decide" or "Narrow"));
+        Assert.Equal(["demofl"], UsersOf(used => ofOwner.Contains(used.DeclaringType) && used.Name is "Decide" or "Narrow" or "End"));
     }
 
     private static IEnumerable<string> UsersOf(Func<MemberInfo, bool> isMeant) =>

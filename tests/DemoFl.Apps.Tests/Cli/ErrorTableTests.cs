@@ -70,9 +70,8 @@ public sealed class ErrorTableTests
         // Needs a server of an earlier release.
         "cannot download, resume, retry or delete jobs", "release has no projects",
 
-        // Of a project that is very large, has outlived its last day, or shares its name with those of two other users.
+        // Of a project that is very large, or has outlived its last day.
         "are larger than 1 MiB. Remove unused", "too long together with the project's cohort", "Propose it again with a later end",
-        "have proposed a project",
 
         // Of a file that was changed while a process runs, which goes on with what it was before.
         "is signed now. Restart", "is ignored. ", "lists nobody any more", "has no certificate that may sign others",

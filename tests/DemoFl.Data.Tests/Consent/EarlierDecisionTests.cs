@@ -214,7 +214,7 @@ public sealed class EarlierDecisionTests : FolderTests
         Array.ForEach(Requests, request => request.Lead.Decide(RequestState.Denied, Note));
 
         Assert.Equal(3, StoredFiles().Length);
-        Assert.All(StoredFiles(), path => Assert.StartsWith("""{"format":2,""", File.ReadAllText(path), StringComparison.Ordinal));
+        Assert.All(StoredFiles(), path => Assert.StartsWith("""{"format":3,""", File.ReadAllText(path), StringComparison.Ordinal));
     }
 
     /// <summary>The new file is written first, and the earlier ones are deleted afterwards.</summary>

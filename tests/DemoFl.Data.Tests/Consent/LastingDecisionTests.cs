@@ -82,9 +82,6 @@ public sealed class LastingDecisionTests
         Assert.Contains("\"ended\"", log, StringComparison.Ordinal);
         Assert.DoesNotContain("denied", log, StringComparison.Ordinal);
         await service.FailureAsync(await service.SubmitAsync(Ages), "ended");
-
-        var (reopened, _) = await ApproveCommand.Create().RunAsync("1", "--state", service.Folder["north"]);
-        Assert.Contains("You had ended this project", reopened, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -58,10 +58,7 @@ public sealed class ProjectPageTests(Chromium chromium) : IDisposable
 
         var log = (await _sites.RunAsync("node log --state state")).Split('\n').Select(line => JsonNode.Parse(line)!);
         var own = log.Where(line => $"{line["by"]}" == "maria").ToArray();
-        Assert.Equal(
-            ["narrowed", "emptied", "approved", "narrowed", "emptied", "ended", "ended"],
-            own.Select(line => $"{line["outcome"]}")
-        );
+        Assert.Equal(["narrowed", "emptied", "approved", "narrowed", "emptied", "ended"], own.Select(line => $"{line["outcome"]}"));
         Assert.EndsWith("north.csv: limit on questions: 1", $"{own[3]["name"]}", StringComparison.Ordinal);
     }
 

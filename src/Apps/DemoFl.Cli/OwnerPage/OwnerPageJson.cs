@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using DemoFl.Analytics.Disclosure;
@@ -87,7 +88,7 @@ internal sealed record RequestView(
     string[] Questions
 )
 {
-    /// <summary>Identifies the owner's scope of a project, which the digest does not cover; empty if there is none.</summary>
+    /// <summary>Identifies the owner's narrowing of a project, which the digest does not cover; empty for other requests.</summary>
     public string Narrowing { get; init; } = "";
 
     /// <summary>Its first question, which tells it from others with the same purpose; empty if the title says as much.</summary>
@@ -102,7 +103,8 @@ internal sealed record RequestView(
     public static string? StatesOf(Request request) =>
         request.Sections is [_] ? null : string.Join(' ', request.Sections.Select(section => section.State));
 
-    public static string NarrowingOf(Decision decision) => decision.Narrowed is { } scope ? Ask.IdOf(scope.ToJson()) : "";
+    public static string NarrowingOf(Decision decision) =>
+        decision.Project is { } project ? Ask.IdOf(JsonSerializer.Serialize(project.Narrowing, ConsentJson.Default.Narrowing)) : "";
 
     public static RequestView Of(ShownRequest shown, bool withDetails)
     {

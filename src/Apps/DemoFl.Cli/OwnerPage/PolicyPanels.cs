@@ -29,9 +29,16 @@ internal static class PolicyPanels
 
     private static IEnumerable<string> Consent(NodeHost host, OwnerPolicy policy)
     {
-        yield return host.RequiresApproval
-            ? "Every job waits for your approval, unless it belongs to a project that you have approved."
-            : $"{(policy.Trains ? "Training" : "Evaluation")} and the allowed tasks start without asking you.";
+        string work = policy.Trains ? "Training" : "Evaluation";
+        yield return host switch
+        {
+            { RequiresApproval: true } => "Every job waits for your approval, unless it belongs to a project that you have approved.",
+            { AsksBeforeTraining: true } =>
+                $"{work} outside a project waits for your approval. The allowed tasks start without asking you.",
+            { KeepsBook: true, TrainsUnasked: false } =>
+                $"{work} waits for your approval, except for the one job that the node was started for. The allowed tasks do not wait.",
+            _ => $"{work} and the allowed tasks start without asking you.",
+        };
         string places = string.Join(" or ", host.Data.InEachRuntime().Select(runtime => runtime.Code.Place).Distinct());
         foreach (string path in host.Data.CodePaths)
         {

@@ -50,8 +50,9 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
         decisions.Collect();
     }
 
-    /// <summary>Ends every version of the name, because one that stayed approved would let the analyst continue.</summary>
-    public Task EndAsync(HttpContext http) => ActAsync(http, found => Array.ForEach(OpenVersionsOf(found), version => version.End()));
+    /// <summary>Ends the project of this name on each of the node's datasets.</summary>
+    public Task EndAsync(HttpContext http) =>
+        ActAsync(http, found => OpenVersionsOf(found).DistinctBy(open => open.Project.Place).ToList().ForEach(open => open.End()));
 
     public Task EmptyAsync(HttpContext http) => ActAsync(http, found => found.EmptyWorkspace());
 

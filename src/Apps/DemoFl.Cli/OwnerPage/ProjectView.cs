@@ -9,7 +9,7 @@ namespace DemoFl.Cli.OwnerPage;
 /// <summary>A project on the owner's page. Its request, with the same digest, is in the <see cref="NodeView"/>.</summary>
 /// <param name="Digest">The digest of its request.</param>
 /// <param name="Name">Its name.</param>
-/// <param name="State">pending, withdrawn, approved, denied, ended or expired.</param>
+/// <param name="State">pending, withdrawn, approved, denied, replaced, ended or expired.</param>
 /// <param name="Proposed">The outer bound of the form.</param>
 /// <param name="Scope">The scope at this site.</param>
 internal sealed record ProjectView(string Digest, string Name, string State, ProjectScope Proposed, ProjectScope Scope)

@@ -11,25 +11,17 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
     /// <summary>The projects that the caller may see, oldest first, without those whose terms cannot be read.</summary>
     public static async Task<ServiceProject[]> ListAsync(JobClient client) => In((await client.ProjectsAsync(name: "")).Projects);
 
-    /// <summary>The newest project of a name, or the one that the job of a number has proposed.</summary>
+    /// <summary>The newest version of a name that the caller has a part in, or the one that the job of a number has proposed.</summary>
     /// <returns>The project, and the caller's name.</returns>
-    /// <exception cref="CliException">There is none, or several users have proposed one of this name.</exception>
+    /// <exception cref="CliException">There is none.</exception>
     public static async Task<(ServiceProject Project, string Caller)> FindAsync(JobClient client, string name)
     {
         var (caller, entries) = await client.ProjectsAsync(name);
         var found = name is "" ? [] : In(entries);
 
-        // Anybody can propose a project of the same name, and must not thereby change the cohort of another analyst's jobs.
-        var own = Array.FindAll(found, project => project.Entry.Author == caller);
+        // An analyst whom a new version removes keeps the earlier one until the owners have approved that.
+        var own = Array.FindAll(found, project => project.Entry.Author == caller || project.Terms.Scope.Analysts.Contains(caller));
         var candidates = own is [] ? found : own;
-        if (candidates.DistinctBy(project => project.Entry.Author).ToArray() is [var one, var other, ..])
-        {
-            throw new CliException(
-                TextTable.Printable($"Both {one.Entry.Author} and {other.Entry.Author} have proposed a project {name}. ")
-                    + "Name it by its number, which `demofl project list` shows."
-            );
-        }
-
         return candidates is [.., var newest]
             ? (newest, caller)
             : throw new CliException(
@@ -38,7 +30,7 @@ internal sealed record ServiceProject(ProjectEntry Entry, ProjectTerms Terms)
             );
     }
 
-    /// <summary>A site's scope with the limits that remain; null unless it reports the project as approved.</summary>
+    /// <summary>A site's scope with the limits that remain; null unless the project's jobs may run there.</summary>
     public static ProjectScope? ScopeAt(ProjectSite site) =>
         site.Standing is { Scope: not "" } standing ? ProjectScope.Find(standing.Scope) : null;
 

@@ -2,7 +2,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Consent;
 
-/// <summary>One version of a project as an owner's files have it, for her commands and page, and for the node's report.</summary>
+/// <summary>One version of a project as an owner's files have it, for her commands and page, and for the node's checks.</summary>
 /// <param name="Place">The place of its dataset.</param>
 /// <param name="Decision">Her decision.</param>
 /// <param name="Terms">The terms as they were proposed.</param>
@@ -10,90 +10,55 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
 {
     public string Id => Decision.Ask.Id;
 
-    /// <summary>The terms that hold here.</summary>
-    public ProjectScope Scope => Terms.ScopeUnder(Decision);
+    /// <summary>The grant that all versions of its name share.</summary>
+    public ProjectRecord Record => Decision.Project!;
+
+    /// <summary>Its terms under the owner's narrowing.</summary>
+    public ProjectScope Scope => Terms.ScopeUnder(Decision.Ask, Record.Narrowing);
 
     /// <summary>Whether the owner's approval stands, also after the project's last day.</summary>
     public bool IsApproved => Decision.State == RequestState.Approved;
 
+    /// <summary>Whether she has ended it, and no new proposal of it waits for her.</summary>
+    public bool IsEnded => Decision.State == RequestState.Ended || (Record.IsEnded && Decision.State != RequestState.Pending);
+
     /// <summary>Null unless the decision is on a project whose terms can be read.</summary>
-    public static OwnedProject? Of(ConsentPlace place, Decision? decision)
-    {
-        var terms = decision?.Ask.Kind == AskKind.Project ? ProjectTerms.Find(decision.Ask.Terms) : null;
-        return terms is null ? null : new OwnedProject(place, decision!, terms);
-    }
+    public static OwnedProject? Of(ConsentPlace place, Decision? decision) =>
+        decision is { Project: not null } ? new OwnedProject(place, decision, ProjectTerms.Find(decision.Ask.Terms)!) : null;
 
     public static OwnedProject? Find(ConsentPlace place, string id) => Of(place, Gate.LastDecision(place, id));
 
     /// <summary>The versions of a project's name, oldest first.</summary>
     public static OwnedProject[] VersionsOf(ConsentPlace place, string name)
     {
-        var projects = Gate.Decisions(place, AskKind.Project).Select(decision => Of(place, decision)).OfType<OwnedProject>();
-        return [.. projects.Where(project => project.Terms.Name == name)];
+        var decisions = Gate.Decisions(place, AskKind.Project).Where(decision => decision.Project?.Name == name);
+        return [.. decisions.Select(decision => Of(place, decision)!)];
     }
 
-    /// <summary>The scope with which a new version of a project starts; null if its owner has not narrowed an earlier one.</summary>
-    public static ProjectScope? InheritedScope(Section proposal)
+    /// <summary>The grant of a name, also before any of its versions is filed.</summary>
+    public static ProjectRecord RecordOf(ConsentPlace place, string name) => new DecisionStore(place).ProjectNamed(name);
+
+    /// <summary>The version whose approval and counts hold for this one's jobs: one that has replaced and admits it, or itself.</summary>
+    public OwnedProject Governing()
     {
-        if (proposal.Ask.Kind != AskKind.Project || ProjectTerms.Find(proposal.Ask.Terms) is not { } terms)
-        {
-            return null;
-        }
-
-        // Every version counts, because one that does not ask for a column says nothing about it. Only her approval lifts a restriction.
-        var scope = terms.Scope;
-        foreach (var earlier in VersionsOf(proposal.Place, terms.Name))
-        {
-            var allowed = earlier.IsApproved ? terms.Scope.Within(scope.Union(earlier.Scope)) : scope;
-
-            // A low risk that she has not set herself is no restriction of hers.
-            var proposed = earlier.Terms.Scope;
-            scope = allowed.NarrowedLike(proposed, proposed.Within(earlier.Decision.Narrowed ?? proposed));
-        }
-
-        return terms.Scope.IsWithin(scope) ? null : scope;
+        var current = Record.HasReplaced(Id) && Record.Current is { } id ? Find(Place, id) : null;
+        return current is not null && current.Terms.Admits(Terms) ? current : this;
     }
+
+    /// <summary>The terms that hold for this version's jobs.</summary>
+    /// <param name="governing">See <see cref="Governing"/>.</param>
+    public ProjectScope ScopeUnder(OwnedProject governing) => Scope.Within(governing.Scope) with { Limits = governing.Scope.Limits };
 
     /// <summary>Whether it is neither refused nor past its proposed end. An owner can move her own earlier end back.</summary>
     public bool IsOpenAt(DateTimeOffset now) => !Decision.IsRefusal && !Terms.Scope.HasEndedAt(now);
 
-    /// <summary>Sets the scope at this site. The proposed terms stay its outer bound.</summary>
+    /// <summary>Sets this version's scope, within the proposed one. Each term that this changes holds for the other versions too.</summary>
     /// <returns>False, and nothing is changed, if the request has since changed or gone.</returns>
-    public bool Narrow(ProjectScope scope)
-    {
-        var store = new DecisionStore(Place);
-        if (!store.Update(Id, found => found?.Ask.Digest == Decision.Ask.Digest ? Narrowed(found) : null))
-        {
-            return false;
-        }
+    public bool Narrow(ProjectScope scope) =>
+        new DecisionStore(Place).Narrow(Decision.Ask, narrowing => narrowing.Changed(Terms.Scope, Scope, scope));
 
-        // A version that already waits inherits this too, as its request promises.
-        foreach (var other in VersionsOf(Place, Terms.Name).Where(other => other.Id != Id))
-        {
-            store.Update(other.Id, NarrowedUnlessApproved);
-        }
-
-        return true;
-
-        Decision Narrowed(Decision found) =>
-            found with
-            {
-                Narrowed = scope,
-                InheritsNarrowing = false,
-                AcceptsMediumRisk = scope.Risk == Risk.Medium,
-            };
-
-        Decision? NarrowedUnlessApproved(Decision? found)
-        {
-            if (Of(Place, found) is not { IsApproved: false } version)
-            {
-                return null;
-            }
-
-            var inherited = version.Scope.NarrowedLike(Terms.Scope, scope);
-            return version.Scope.IsWithin(inherited) ? null : version.Decision with { Narrowed = inherited };
-        }
-    }
+    /// <summary>Ends every version of its name. Only the approval of a new proposal opens the project again.</summary>
+    public void End() => new DecisionStore(Place).End(Terms.Name);
 
     /// <exception cref="InvalidDataException">The disclosure log is damaged.</exception>
     public ProjectCounts ReadUse() => File.Exists(Place.Book) ? DisclosureLogFile.Read(Place.Book).UseOf(Id).Used : new ProjectCounts();

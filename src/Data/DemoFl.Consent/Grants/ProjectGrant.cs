@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Consent;
 
 /// <summary>
-/// An owner's approval of a project, as one of its jobs meets it. Nothing is cached, so that revoking or narrowing it holds at once. A
+/// An owner's grant of a project, as one of its jobs meets it. Nothing is cached, so that each of her decisions holds at once. A
 /// refusal is a <see cref="NoAnswerException"/> that says nothing about the rows. Thread-safe.
 /// </summary>
 /// <param name="terms">The announced terms.</param>
@@ -13,40 +13,76 @@ namespace DemoFl.Consent;
 /// <param name="clock">Tells whether the project has ended.</param>
 internal sealed class ProjectGrant(ProjectTerms terms, Func<ConsentPlace> place, AskedQuestion job, TimeProvider clock)
 {
+    public const string Ended = "its owner has ended the project";
+
+    public const string Replaced =
+        "its owner has approved another version of the project; submit the job in that version, or propose this one again";
+
     public ProjectTerms Terms => terms;
 
-    /// <summary>The ID of the project's request.</summary>
+    /// <summary>The ID of the request for the announced version.</summary>
     public string Id { get; } = terms.Request.Id;
 
     public ConsentPlace Place => place();
 
-    /// <summary>The project's scope at this site, if the owner's approval holds now.</summary>
-    public ProjectScope RequireScope()
+    /// <summary>The scope at this site; null unless the owner's approval holds now.</summary>
+    public ProjectScope? Scope
     {
-        var decision = Gate.LastDecision(Place, Id);
-        if (decision?.State == RequestState.Ended)
+        get
         {
-            throw new NoAnswerException("its owner has ended the project");
+            try
+            {
+                return RequireScope();
+            }
+            catch (NoAnswerException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>The scope at this site, if the owner's approval holds now.</summary>
+    public ProjectScope RequireScope() => RequireApproval().Scope;
+
+    /// <summary>Returns a test of whether the owner has since ended, replaced, revoked or narrowed the project.</summary>
+    public Func<bool> Watch()
+    {
+        var present = Place;
+        var watched = new ProjectGrant(terms, () => present, job, clock);
+        string? seen = watched.Scope?.ToJson();
+        return () => watched.Scope?.ToJson() != seen;
+    }
+
+    /// <summary>Returns the version that a job must put to the gate. A proposal has its own, and any other the governing one.</summary>
+    /// <exception cref="NoAnswerException">The owner has ended the project, and no new proposal of this version waits for her.</exception>
+    public ProjectGrant Enter(bool isProposal)
+    {
+        var store = new DecisionStore(Place);
+        store.Upgrade(Id);
+        if (isProposal)
+        {
+            store.NoteProposal(Id, job.Run);
+            return this;
         }
 
-        if (decision is not { State: RequestState.Approved } || decision.Ask.Terms != terms.Text)
+        var version = OwnedProject.Find(Place, Id);
+        if (version?.IsEnded ?? store.ProjectNamed(terms.Name).IsEnded)
         {
-            throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the project's approval", decision?.Note ?? ""));
+            throw new NoAnswerException(Ended);
         }
 
-        var scope = terms.ScopeUnder(decision);
-        return scope.HasEndedAt(clock.GetUtcNow()) ? throw new NoAnswerException($"the project ended on {scope.Ends:O}") : scope;
+        return version is null ? this : new ProjectGrant(version.Governing().Terms, place, job, clock);
     }
 
     /// <inheritdoc cref="OwnerBook.Charge"/>
     /// <exception cref="NoAnswerException">The approval does not hold, or a limit would be exceeded.</exception>
     public void Charge(ProjectCounts cost, string? key)
     {
-        var limits = RequireScope().Limits;
+        var approval = RequireApproval();
         string? digest = key is null ? null : Ask.IdOf(key);
         try
         {
-            OwnerBook.Open(Place.Book).Charge(Id, cost, limits, digest);
+            OwnerBook.Open(Place.Book).Charge(approval.Version, cost, approval.Scope.Limits, digest);
         }
         catch (BookRefusalException refusal)
         {
@@ -98,4 +134,30 @@ internal sealed class ProjectGrant(ProjectTerms terms, Func<ConsentPlace> place,
 
         return true;
     }
+
+    private Approval RequireApproval()
+    {
+        var version = OwnedProject.Find(Place, Id);
+        var governing = version?.Governing();
+        if (version is null || governing is not { IsApproved: true } || version.Decision.Ask.Terms != terms.Text)
+        {
+            throw new NoAnswerException(RefusalOf(governing));
+        }
+
+        var scope = version.ScopeUnder(governing);
+        return scope.HasEndedAt(clock.GetUtcNow())
+            ? throw new NoAnswerException($"the project ended on {scope.Ends:O}")
+            : new Approval(governing.Id, scope);
+    }
+
+    private static string RefusalOf(OwnedProject? version) =>
+        version switch
+        {
+            { IsEnded: true } => Ended,
+            { Decision.State: RequestState.Replaced } => Replaced,
+            _ => DenialNote.AddTo("its owner has withdrawn the project's approval", version?.Decision.Note ?? ""),
+        };
+
+    /// <summary>The ID of the approved version, under which answers are counted, and the scope that it leaves the job.</summary>
+    private sealed record Approval(string Version, ProjectScope Scope);
 }

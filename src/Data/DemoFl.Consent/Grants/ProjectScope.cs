@@ -91,46 +91,6 @@ internal sealed record ProjectScope(
         };
     }
 
-    /// <summary>The scope that allows what either allows.</summary>
-    public ProjectScope Union(ProjectScope other) =>
-        this with
-        {
-            Analysts = [.. Analysts.Union(other.Analysts)],
-            Work = [.. Work.Union(other.Work)],
-            Columns = [.. Columns.Union(other.Columns)],
-            Ends = Ends > other.Ends ? Ends : other.Ends,
-            Risk = Risk > other.Risk ? Risk : other.Risk,
-            FreeArguments = FreeArguments || other.FreeArguments,
-            Limits = ProjectCounts.Combine(Limits, other.Limits, Math.Max),
-            Workspace = Math.Max(Workspace, other.Workspace),
-            KeptColumns = Math.Max(KeptColumns, other.KeptColumns),
-            ExactCurves = ExactCurves || other.ExactCurves,
-        };
-
-    /// <summary>This proposal with the restrictions that an owner has put on an earlier one.</summary>
-    /// <param name="proposed">The earlier proposal.</param>
-    /// <param name="narrowed">Her scope within that.</param>
-    public ProjectScope NarrowedLike(ProjectScope proposed, ProjectScope narrowed)
-    {
-        var lowered = ProjectCounts.Combine(proposed.Limits, narrowed.Limits, (before, own) => own < before ? own : ProjectCounts.Most);
-        var bound = this with
-        {
-            Analysts = [.. Analysts.Except(proposed.Analysts.Except(narrowed.Analysts))],
-            Work = [.. Work.Except(proposed.Work.Except(narrowed.Work))],
-            Columns = [.. Columns.Except(proposed.Columns.Except(narrowed.Columns))],
-            Ends = OwnIfChanged(scope => scope.Ends),
-            Risk = OwnIfChanged(scope => scope.Risk),
-            FreeArguments = OwnIfChanged(scope => scope.FreeArguments),
-            Limits = lowered,
-            Workspace = OwnIfChanged(scope => scope.Workspace),
-            KeptColumns = OwnIfChanged(scope => scope.KeptColumns),
-            ExactCurves = OwnIfChanged(scope => scope.ExactCurves),
-        };
-        return Within(bound);
-
-        T OwnIfChanged<T>(Func<ProjectScope, T> term) => Equals(term(proposed), term(narrowed)) ? term(this) : term(narrowed);
-    }
-
     public bool IsWithin(ProjectScope other) => Within(other).ToJson() == ToJson();
 
     public bool IsValid()

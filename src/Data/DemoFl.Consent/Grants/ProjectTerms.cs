@@ -45,11 +45,23 @@ internal sealed record ProjectTerms(
         new(AskKind.Project, Text, $"The project {Name}") { Disclosures = Scope.Risk == Risk.Medium ? [MediumRisk] : null };
 
     /// <summary>The terms at a site. A medium risk holds only if its owner has set it, or her request has warned of it.</summary>
-    public ProjectScope ScopeUnder(Decision decision)
+    public ProjectScope ScopeUnder(Ask request, Narrowing narrowing)
     {
-        var scope = Scope.Within(decision.Narrowed ?? Scope);
-        bool isAccepted = decision.AcceptsMediumRisk || decision.Ask.Disclosures?.Contains(MediumRisk) == true;
+        var scope = narrowing.AppliedTo(Scope);
+        bool isAccepted = narrowing.Risk == Risk.Medium || request.Disclosures?.Contains(MediumRisk) == true;
         return isAccepted ? scope : scope with { Risk = Risk.Low };
+    }
+
+    /// <summary>
+    /// Whether the jobs of a version that this one replaces can go on within this one's scope. A workspace belongs to one version, so
+    /// they cannot if they have one.
+    /// </summary>
+    public bool Admits(ProjectTerms replaced)
+    {
+        bool hasSameRows = Dataset == replaced.Dataset && Schema == replaced.Schema && Where == replaced.Where;
+        bool hasItsSites = !replaced.Sites.Except(Sites).Any();
+        bool isAsProtected = replaced.MinSites >= MinSites && replaced.Leaders >= Leaders;
+        return hasSameRows && hasItsSites && isAsProtected && !replaced.Scope.HasWorkspace;
     }
 
     /// <summary>Null unless the text is canonical, and has no unknown part.</summary>

@@ -4,12 +4,15 @@ using System.Text.Json.Nodes;
 namespace DemoFl.Consent.Migration;
 
 /// <summary>
-/// Reads the three formats of releases 1 to 8. A decision is converted in memory, and its files are deleted once it has been written in
-/// today's format, so a crash at any step leaves one of the two whole.
+/// Reads the three formats of releases 1 to 8, and that of release 9. A decision is converted in memory, and its files are deleted once it
+/// has been written in today's format, so a crash at any step leaves one of the two whole.
 /// </summary>
 /// <param name="folder">The folder of a <see cref="ConsentPlace"/>.</param>
 internal sealed class EarlierDecisions(string folder)
 {
+    /// <summary>The format of release 9. Earlier files name none.</summary>
+    public const int Format = 2;
+
     /// <summary>The note of the denial with which an owner ended a project.</summary>
     private const string EndNote = "The project is ended.";
 
@@ -38,7 +41,11 @@ internal sealed class EarlierDecisions(string folder)
         return File.Exists(ended) ? ReadJob(JsonNode.Parse(File.ReadAllBytes(ended))!, RequestState.Lapsed, ended) : FindCohort(id);
     }
 
-    /// <summary>Converts a file <c>ID.json</c> of the place's own folder.</summary>
+    /// <summary>Converts a file of <see cref="Format"/>. Its narrowing of a project is left to <see cref="EarlierProjects"/>.</summary>
+    /// <exception cref="JsonException">It is damaged.</exception>
+    public static Decision Convert(JsonNode stored) => stored.Deserialize(ConsentJson.Default.Decision)!;
+
+    /// <summary>Converts a file <c>ID.json</c> of the place's own folder that names no format.</summary>
     /// <exception cref="JsonException">It is damaged.</exception>
     public Decision Convert(JsonNode stored, string id)
     {
@@ -49,7 +56,7 @@ internal sealed class EarlierDecisions(string folder)
         }
 
         var nested = new JsonObject { ["ask"] = stored.DeepClone() };
-        foreach (string key in (string[])["state", "time", "narrowed", "passedAt"])
+        foreach (string key in (string[])["state", "time", "passedAt"])
         {
             nested[key] = stored[key]?.DeepClone();
         }

@@ -46,7 +46,8 @@ internal sealed record FiledSection(ConsentPlace Place, Decision Decision)
             found?.State == RequestState.Pending ? found with { State = RequestState.Withdrawn } : null
         );
 
-    private bool IsAsSeen(Decision? found) => found is { State: not RequestState.Lapsed } && found.Ask.Digest == Ask.Digest;
+    private bool IsAsSeen(Decision? found) =>
+        found is { State: not RequestState.Lapsed, IsClosed: false } && found.Ask.Digest == Ask.Digest;
 }
 
 /// <summary>All that one job needs of its owner, as she sees it. Each section has its own decision, which outlives the request.</summary>
@@ -63,6 +64,7 @@ internal sealed record Request
         RequestState.Pending,
         RequestState.Withdrawn,
         RequestState.Approved,
+        RequestState.Replaced,
         RequestState.Lapsed,
     ];
 
@@ -130,12 +132,12 @@ internal sealed record Request
     /// </remarks>
     public FiledSection[] SectionsFor(RequestState decision)
     {
-        if (Sections.Length == 1 || decision is RequestState.Denied or RequestState.Ended)
+        if (Sections.Length == 1 || decision == RequestState.Denied)
         {
             return [Lead];
         }
 
-        var changed = Sections.Where(section => section.State != decision && !section.IsDeniedOption);
+        var changed = Sections.Where(section => section.State != decision && !section.IsDeniedOption && !section.Decision.IsClosed);
         return [.. changed.Reverse()];
     }
 

@@ -11,6 +11,7 @@ namespace DemoFl.Consent;
 [JsonSerializable(typeof(Decision))]
 [JsonSerializable(typeof(Dictionary<string, int>))]
 [JsonSerializable(typeof(ListedSection[]))]
+[JsonSerializable(typeof(ProjectRecord))]
 [JsonSerializable(typeof(ProjectTerms))]
 [JsonSerializable(typeof(UsedGrant[]))]
 internal sealed partial class ConsentJson : JsonSerializerContext;

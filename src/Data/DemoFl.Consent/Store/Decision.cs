@@ -16,6 +16,9 @@ internal enum RequestState
 
     /// <summary>The approval of a job that is over. It is kept only for comparison with the next job.</summary>
     Lapsed,
+
+    /// <summary>A version of a project that was approved until its owner approved another.</summary>
+    Replaced,
 }
 
 /// <summary>An ask with its owner's decision, as it is stored.</summary>
@@ -24,7 +27,7 @@ internal enum RequestState
 /// <param name="Time">The time at which this version was asked.</param>
 internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time)
 {
-    public const int CurrentFormat = 2;
+    public const int CurrentFormat = 3;
 
     [JsonPropertyOrder(-1)]
     public int Format { get; } = CurrentFormat;
@@ -32,15 +35,13 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     /// <summary>The <see cref="DenialNote"/> of a denial; null for none.</summary>
     public string? Note { get; init; }
 
-    /// <summary>The scope to which the owner has narrowed a project, or null.</summary>
-    public ProjectScope? Narrowed { get; init; }
+    /// <summary>For a version of a project, the grant of its name, which has a file of its own; otherwise null.</summary>
+    [JsonIgnore]
+    public ProjectRecord? Project { get; init; }
 
-    /// <summary>Whether all of that narrowing follows from other versions of the project, so that deleting this one loses none.</summary>
-    public bool InheritsNarrowing { get; init; }
-
-    /// <summary>Whether the owner has herself set a project's risk to medium.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool AcceptsMediumRisk { get; init; }
+    /// <summary>For a version of a project, the runs that have proposed it; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Proposals { get; init; }
 
     /// <summary>The risk at which a project has approved a plan in place of its owner, or null.</summary>
     public Privacy.Risk? PassedAt { get; init; }
@@ -53,7 +54,11 @@ internal sealed record Decision(Ask Ask, RequestState State, DateTimeOffset Time
     public bool IsRevoked { get; init; }
 
     [JsonIgnore]
-    public bool IsRefusal => State is RequestState.Denied or RequestState.Ended;
+    public bool IsRefusal => State == RequestState.Denied || IsClosed;
+
+    /// <summary>Whether it is a version of a project on which the owner can decide only if it is proposed again.</summary>
+    [JsonIgnore]
+    public bool IsClosed => State is RequestState.Ended or RequestState.Replaced;
 
     /// <summary>Whether the next job that needs it asks afresh.</summary>
     [JsonIgnore]

@@ -12,7 +12,7 @@ namespace DemoFl.Consent;
 /// The decisions of one place, each in a file <c>ID.json</c>. Only this project uses it. Each use reads the files, because the owner
 /// decides in another process. A damaged file is an <see cref="InvalidDataException"/>.
 /// </summary>
-internal sealed class DecisionStore(ConsentPlace place)
+internal sealed partial class DecisionStore(ConsentPlace place)
 {
     /// <summary>Older ones are dropped, so that a server cannot fill the disk.</summary>
     private const int MaxUndecided = 100;
@@ -21,8 +21,10 @@ internal sealed class DecisionStore(ConsentPlace place)
 
     private const int MaxParsed = 2_000;
 
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
     /// <summary>The last content of each file, parsed. Every question of a project looks through all earlier decisions.</summary>
-    private static readonly ConcurrentDictionary<string, (byte[] Content, Decision? Decision)> Parsed = new();
+    private static readonly ConcurrentDictionary<string, (byte[] Content, StoredDecision Stored)> Parsed = new();
 
     private readonly EarlierDecisions _earlier = new(place.Folder);
 
@@ -41,34 +43,7 @@ internal sealed class DecisionStore(ConsentPlace place)
         }
     }
 
-    public Decision? Find(string id)
-    {
-        string path = PathOf(id);
-        try
-        {
-            if (ReadFile(path) is not { } content)
-            {
-                return _earlier.Find(id);
-            }
-
-            if (Parsed.TryGetValue(path, out var known) && known.Content.AsSpan().SequenceEqual(content))
-            {
-                return known.Decision;
-            }
-
-            var stored = JsonNode.Parse(content) ?? throw new JsonException();
-            return (int?)stored["format"] switch
-            {
-                null => _earlier.Convert(stored, id),
-                Decision.CurrentFormat => Remember(path, content, stored.Deserialize(ConsentJson.Default.Decision)),
-                _ => throw new InvalidDataException($"{path} has a newer format than this program reads. Upgrade DemoFl."),
-            };
-        }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
-        {
-            throw new InvalidDataException($"{path} is damaged; delete it, and the analyst can ask again.", e);
-        }
-    }
+    public Decision? Find(string id) => Read(id) is { } stored ? WithProject(stored) : null;
 
     /// <summary>Null also if the decision cannot be read, of which the owner is warned.</summary>
     public Decision? FindReadable(string id)
@@ -84,7 +59,7 @@ internal sealed class DecisionStore(ConsentPlace place)
         }
     }
 
-    /// <summary>Replaces a decision under the place's lock. Only deletions follow the write, so a full disk changes nothing.</summary>
+    /// <summary>Replaces a decision under the place's lock. It takes effect with the last write, so a full disk changes nothing.</summary>
     /// <param name="id">The ask's ID.</param>
     /// <param name="change">Gets the stored decision or null, and returns the new one, or null to change nothing.</param>
     /// <returns>Whether it has changed.</returns>
@@ -96,10 +71,18 @@ internal sealed class DecisionStore(ConsentPlace place)
             return false;
         }
 
-        // A job is described in the state folder, where an administrator's decision must stay readable for the node.
-        UnixFileMode? mode = changed.Ask.Job is null ? UnixFileMode.UserRead | UnixFileMode.UserWrite : null;
-        DurableFile.Write(PathOf(id), file => JsonSerializer.Serialize(file, changed, ConsentJson.Default.Decision), mode);
-        _earlier.Delete(id);
+        string? project = ProjectNameOf(changed);
+        if (project is not null)
+        {
+            Migrate(project);
+        }
+
+        Write(id, changed);
+        if (project is not null && changed.State == RequestState.Approved)
+        {
+            WriteProject(ProjectNamed(project).WithApproved(id));
+        }
+
         return true;
     }
 
@@ -123,7 +106,7 @@ internal sealed class DecisionStore(ConsentPlace place)
         using var fileLock = Lock();
         Decision[] all = [.. Readable.OrderBy(decision => decision.Time)];
         var open = all.Where(found => found is { State: RequestState.Pending or RequestState.Withdrawn, IsRevoked: false });
-        var undecided = open.Where(found => !found.WasDenied && (found.Narrowed is null || found.InheritsNarrowing));
+        var undecided = open.Where(found => !found.WasDenied && found.Project?.HasApproved(found.Ask.Id) != true);
         var lapsed = all.Where(found => found.State == RequestState.Lapsed);
         foreach (var old in undecided.SkipLast(MaxUndecided).Concat(lapsed.SkipLast(MaxLapsed)))
         {
@@ -155,16 +138,21 @@ internal sealed class DecisionStore(ConsentPlace place)
     private static IEnumerable<Decision> InOrder(IEnumerable<Decision?> decisions) =>
         decisions.OfType<Decision>().OrderBy(found => found.Ask.Job?.Job).ThenBy(found => found.Time);
 
-    private static Decision? Remember(string path, byte[] content, Decision? decision)
+    private static StoredDecision Remember(string path, byte[] content, StoredDecision stored)
     {
         if (Parsed.Count >= MaxParsed)
         {
             Parsed.Clear();
         }
 
-        Parsed[path] = (content, decision);
-        return decision;
+        Parsed[path] = (content, stored);
+        return stored;
     }
+
+    private static InvalidDataException Damaged(string path, Exception cause) =>
+        new($"{path} is damaged; delete it, and the analyst can ask again.", cause);
+
+    private static InvalidDataException Newer(string path) => new($"{path} has a newer format than this program reads. Upgrade DemoFl.");
 
     private static byte[]? ReadFile(string path)
     {
@@ -178,8 +166,51 @@ internal sealed class DecisionStore(ConsentPlace place)
         }
     }
 
+    private StoredDecision? Read(string id)
+    {
+        string path = PathOf(id);
+        try
+        {
+            if (ReadFile(path) is not { } content)
+            {
+                return _earlier.Find(id) is { } elsewhere ? new(elsewhere, IsEarlier: true) : null;
+            }
+
+            if (Parsed.TryGetValue(path, out var known) && known.Content.AsSpan().SequenceEqual(content))
+            {
+                return known.Stored;
+            }
+
+            var json = JsonNode.Parse(content) ?? throw new JsonException();
+            return (int?)json["format"] switch
+            {
+                null => new(_earlier.Convert(json, id), IsEarlier: true),
+                EarlierDecisions.Format => Remember(path, content, new(EarlierDecisions.Convert(json), IsEarlier: true)),
+                Decision.CurrentFormat => Remember(path, content, new(json.Deserialize(ConsentJson.Default.Decision)!, IsEarlier: false)),
+                _ => throw Newer(path),
+            };
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            throw Damaged(path, e);
+        }
+    }
+
+    private void Write(string id, Decision decision)
+    {
+        // A job is described in the state folder, where an administrator's decision must stay readable for the node.
+        UnixFileMode? mode = decision.Ask.Job is null ? Private : null;
+        DurableFile.Write(PathOf(id), file => JsonSerializer.Serialize(file, decision, ConsentJson.Default.Decision), mode);
+        _earlier.Delete(id);
+    }
+
     private void Remove(Decision decision)
     {
+        if (decision.Project is { } project)
+        {
+            Migrate(project.Name);
+        }
+
         // An earlier file would come into force again if it outlived this one.
         _earlier.Delete(decision.Ask.Id);
         File.Delete(PathOf(decision.Ask.Id));
@@ -195,4 +226,7 @@ internal sealed class DecisionStore(ConsentPlace place)
     private string PathOf(string id) => Path.Combine(place.Folder, $"{id}.json");
 
     private string MarkOf(string id) => Path.Combine(place.Folder, $"{id}.shown");
+
+    /// <summary>A decision as its own file has it, and whether that file has an earlier format.</summary>
+    private sealed record StoredDecision(Decision Decision, bool IsEarlier);
 }

@@ -127,6 +127,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, ReaderPolicy read
             entry.MarkLongQuery();
         }
 
+        await Proposals.RequireAnalystAsync(store, entry, caller, clock.GetUtcNow(), cancellation);
         readers.Apply(entry);
         if (!_isRepeat)
         {

@@ -122,6 +122,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, ReaderPolicy rea
         ChangeAsync(async () =>
         {
             var ended = Own(Find(number, caller) ?? throw NoJob(number), caller, "resume");
+            await Proposals.RequireAnalystAsync(book, ended, caller, clock.GetUtcNow(), cancellation);
             await (book.Cluster?.FetchAsync(ended, JobStore.SourcesOf(ended), cancellation) ?? Task.CompletedTask);
             if (ProjectReaders.ApplyTo(ended) && Proposals.ProjectOf(book, ended) is { } project)
             {

@@ -1,6 +1,7 @@
 using DemoFl.Consent;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -20,13 +21,45 @@ internal static class Proposals
         return isProposal && (name is "" || name == $"{job.Number}" || name == job.Settings.GetValueOrDefault(JobInput.Project.Key));
     }
 
-    /// <summary>The proposals that a name stands for. One that was withdrawn leaves the name to its author's other versions.</summary>
+    /// <summary>The proposals that a name stands for. One that was withdrawn leaves the name to the other versions.</summary>
     public static JobEntry[] Named(IEnumerable<JobEntry> jobs, string name)
     {
         JobEntry[] named = [.. jobs.Where(job => IsNamed(job, name))];
-        return name is "" ? named : Array.FindAll(named, job => job.State != JobState.Stopped || !HasOtherVersion(job.Author));
+        var standing = Array.FindAll(named, job => job.State != JobState.Stopped);
+        return name is "" || standing is [] ? named : standing;
+    }
 
-        bool HasOtherVersion(string author) => Array.Exists(named, job => job.Author == author && job.State != JobState.Stopped);
+    /// <summary>Returns unless a job proposes a version of a project in whose newest version the caller has no part.</summary>
+    /// <exception cref="JobRefusedException">The name is taken.</exception>
+    public static async Task RequireAnalystAsync(
+        JobStore store,
+        JobEntry job,
+        Caller caller,
+        DateTimeOffset now,
+        CancellationToken cancellation
+    )
+    {
+        if (caller.IsAdministrator || !IsNamed(job, name: ""))
+        {
+            return;
+        }
+
+        string name = job.Settings[JobInput.Project.Key];
+        var newest = store.All.LastOrDefault(other => IsNamed(other, name) && other.State is not (JobState.Stopped or JobState.Failed));
+        if (newest is null || newest.Author == caller.Name)
+        {
+            return;
+        }
+
+        await (store.Cluster?.FetchAsync(newest, newest.Inputs, cancellation) ?? Task.CompletedTask);
+        var scope = TermsOf(store, newest)?.Scope;
+        if (scope is null || !(scope.HasEndedAt(now) || scope.Analysts.Contains(caller.Name)))
+        {
+            throw new JobRefusedException(
+                $"Only its analysts or an administrator can propose a version of the project {name}. "
+                    + "Ask one of them, or choose another name."
+            );
+        }
     }
 
     /// <summary>The terms that a job proposes; null for any other job, and if they cannot be read.</summary>

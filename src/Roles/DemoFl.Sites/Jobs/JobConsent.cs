@@ -174,9 +174,15 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         var ask = section.Ask;
         if (objection.IsDenial)
         {
-            string denied = $"its owner has {(objection.Decision.State == RequestState.Ended ? "ended" : "denied")}";
-            var refused = new Holdup(objection.WithNote($"{denied} the {ask.Noun}")) { IsLifted = verdict.IsOutdated };
-            throw refused.ToException(name, $"{denied} {ask.Job?.Title ?? $"the {ask.Noun} {objection.Decision.Ask.Id}"}");
+            string? closed = objection.Decision.State switch
+            {
+                RequestState.Ended => ProjectGrant.Ended,
+                RequestState.Replaced => ProjectGrant.Replaced,
+                _ => null,
+            };
+            string denied = ask.Job?.Title ?? $"the {ask.Noun} {objection.Decision.Ask.Id}";
+            var refused = new Holdup(closed ?? objection.WithNote($"its owner has denied the {ask.Noun}"));
+            throw (refused with { IsLifted = verdict.IsOutdated }).ToException(name, closed ?? $"its owner has denied {denied}");
         }
 
         string title = ask.Job?.Title ?? $"the {ask.Noun}";

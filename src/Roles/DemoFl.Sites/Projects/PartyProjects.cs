@@ -80,7 +80,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
             // A job that has begun ends with the approval, and does not wait for a new one.
             if (!_begun.ContainsKey(offer.Run))
             {
-                RequireApproved(offer, project, consent);
+                RequireApproved(offer, project.Enter(JobOf(offer).IsProposal), consent);
             }
 
             RequireWithinScope(offer, project);
@@ -322,7 +322,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
             };
         }
 
-        Reports.Add(project.Id, source.Book);
+        Reports.Add(Of(offer)!.Id, source.Book);
         consent.RequireGrants(offer, new Section(source.Place, request));
     }
 

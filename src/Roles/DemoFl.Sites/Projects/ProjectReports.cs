@@ -97,9 +97,10 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
         project.Decision.State switch
         {
             _ when project.Scope.HasEndedAt(now) => ProjectState.Expired,
-            RequestState.Ended => ProjectState.Expired,
+            _ when project.IsEnded => ProjectState.Expired,
             RequestState.Approved => ProjectState.Approved,
             RequestState.Denied => ProjectState.Denied,
+            RequestState.Replaced or RequestState.Withdrawn when project.Record.HasReplaced(project.Id) => ProjectState.Replaced,
             _ => ProjectState.Pending,
         };
 
@@ -111,9 +112,10 @@ internal sealed class ProjectReports(string state, string node, TimeProvider clo
         }
 
         var standing = new ProjectStanding { Id = project.Id, State = StateOf(project, now) };
-        if (standing.State == ProjectState.Approved)
+        if (standing.State != ProjectState.Expired && project.Governing() is { IsApproved: true } governing)
         {
-            var remaining = project.Scope with { Limits = project.Scope.Limits.After(project.ReadUse()) };
+            var scope = project.ScopeUnder(governing);
+            var remaining = scope with { Limits = scope.Limits.After(governing.ReadUse()) };
             standing.Scope = remaining.ToJson();
         }
 

@@ -109,7 +109,8 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     }
 
     /// <summary>Whether the ask that a pinned reading rests on is still approved.</summary>
-    public bool IsApproved(string id) => Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
+    public bool IsApproved(string id) =>
+        id == source.Project?.Id ? source.Project.Scope is not null : Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
 
     public bool IsRevoked(string id) => Gate.LastDecision(source.Place, id) is { IsRevoked: true };
 

@@ -14,7 +14,7 @@ internal sealed class ProjectFindings(PlanOffer offer, OwnerTableSource source)
     public const string Reach = "Approval also covers the project's later questions with the same persons and columns, or formula.";
 
     /// <summary>Whether a finding that depends on the other sites waits for their total. At a medium risk, it passes anyway.</summary>
-    public bool AwaitsTotals => source.Project is { } project && OwnedProject.Find(source.Place, project.Id)?.Scope.Risk == Risk.Low;
+    public bool AwaitsTotals => source.Project?.Scope?.Risk == Risk.Low;
 
     private HashSet<string> Accepted => field ??= ReadAccepted();
 

@@ -52,14 +52,24 @@ internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, 
             details.AddRange(ProjectWords.Section("The schema reads your columns like this:", readings));
         }
 
+        var record = OwnedProject.RecordOf(project.Place, _terms.Name);
         if (EarlierVersion() is { } earlier)
         {
-            string state = $"{earlier.Decision.State}".ToLowerInvariant();
-            string[] changes = ChangesFrom(earlier);
+            string state = earlier.Decision.State == RequestState.Replaced ? "approved" : $"{earlier.Decision.State}".ToLowerInvariant();
+            string[] changes = ChangesFrom(earlier, record.Narrowing.AppliedTo(_terms.Scope));
             string listed = changes is [] ? "nothing within your narrowed terms" : string.Join("; ", changes);
             summary = summary with { Changed = $"Since the version that you {state}: {RequestWords.Clipped($"{listed}.", words: 16)}" };
             const string Lasting = "Your narrowed terms and the questions that you have denied hold for this version too.";
-            details.InsertRange(0, ProjectWords.Section($"Changed since the version that you {state}:", [.. changes, Lasting]));
+            string replacing = earlier.IsApproved ? "Approving it replaces the earlier version, also for running jobs." : "";
+            details.InsertRange(
+                0,
+                ProjectWords.Section($"Changed since the version that you {state}:", [.. changes, $"{Lasting} {replacing}".Trim()])
+            );
+        }
+
+        if (record.IsEnded)
+        {
+            summary = summary with { Changed = $"You have ended this project, and approving opens it again. {summary.Changed}".Trim() };
         }
 
         return request with
@@ -69,16 +79,16 @@ internal sealed class ProjectReview(ProjectGrant project, OwnerTableSource log, 
         };
     }
 
-    /// <summary>The newest other version that the owner has decided on.</summary>
-    private OwnedProject? EarlierVersion() =>
-        Array.FindLast(OwnedProject.VersionsOf(project.Place, _terms.Name), version =>
-            version.Id != project.Id && (version.IsApproved || version.Decision.IsRefusal)
-        );
+    /// <summary>The approved version, or else the newest other one that the owner has decided on.</summary>
+    private OwnedProject? EarlierVersion()
+    {
+        var others = Array.FindAll(OwnedProject.VersionsOf(project.Place, _terms.Name), version => version.Id != project.Id);
+        return Array.Find(others, version => version.IsApproved) ?? Array.FindLast(others, version => version.Decision.IsRefusal);
+    }
 
     /// <summary>Compares the terms that would hold at this site.</summary>
-    private string[] ChangesFrom(OwnedProject earlier)
+    private string[] ChangesFrom(OwnedProject earlier, ProjectScope scope)
     {
-        var scope = OwnedProject.InheritedScope(new Section(project.Place, _terms.Request)) ?? _terms.Scope;
         List<string> changes = [.. ProjectWords.Terms(_terms, scope).Except(ProjectWords.Terms(earlier.Terms, earlier.Scope))];
         changes.AddRange(ProjectWords.ChangedLimits(earlier.Scope, scope));
         changes.AddRange(_terms.Leaders == earlier.Terms.Leaders ? [] : [$"leaders: at least {_terms.Leaders}"]);

@@ -105,7 +105,9 @@ public sealed class DecisionRecordTests : FolderTests
         Assert.Throws<IOException>(project.EmptyWorkspace);
 
         Assert.True(Directory.Exists(workspace.Files));
-        Assert.True(Assert.Single(service.RequestsAt("south")).Decision is { State: RequestState.Approved, Narrowed: null });
+        var after = Assert.Single(Commands.Projects.StewardedProject.In(service.RequestsAt("south"))).Project;
+        Assert.True(after.IsApproved);
+        Assert.Equal(after.Terms.Scope.ToJson(), after.Scope.ToJson());
     }
 
     [Fact]

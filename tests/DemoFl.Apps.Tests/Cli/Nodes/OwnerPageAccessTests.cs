@@ -185,6 +185,18 @@ public sealed class OwnerPageAccessTests : FolderTests
         Assert.Null(sessions.SignIn(key));
     }
 
+    [Theory]
+    [InlineData(true, false, "Training outside a project waits for your approval.")]
+    [InlineData(false, false, "Training waits for your approval, except for the one job")]
+    [InlineData(true, true, "Training and the allowed tasks start without asking you.")]
+    public void Policy_OnTraining_SaysWhetherTheNodeAsks(bool stays, bool trainsUnasked, string words)
+    {
+        using var owner = new DataOwner(new OwnerPolicy(), Folder.Path);
+        var host = HostOf(owner) with { Stays = stays, TrainsUnasked = trainsUnasked };
+
+        Assert.StartsWith(words, PolicyPanels.Of(host)[0].Entries[0].Lines[0], StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Policy_EveryKey_ChangesItsWords()
     {

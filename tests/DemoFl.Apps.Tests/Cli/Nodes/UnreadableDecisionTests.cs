@@ -7,7 +7,7 @@ public sealed class UnreadableDecisionTests : FolderTests
 {
     [Theory]
     [InlineData("{", "is damaged; delete it, and the analyst can ask again.")]
-    [InlineData("""{"format": 3}""", "has a newer format than this program reads. Upgrade DemoFl.")]
+    [InlineData("""{"format": 4}""", "has a newer format than this program reads. Upgrade DemoFl.")]
     public async Task Decision_Unreadable_StopsOnlyItsOwnAsk(string content, string message)
     {
         var place = ConsentPlace.OfJobs(Folder.Path, "alice");

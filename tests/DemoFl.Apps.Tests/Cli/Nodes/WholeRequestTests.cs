@@ -201,26 +201,7 @@ public sealed class WholeRequestTests : FolderTests
     }
 
     [Fact]
-    public async Task Propose_VersionThatWasStoredWithoutHerNarrowing_InheritsIt()
-    {
-        var scope = new ProjectScope(["ana", "ben"], [ProjectWork.Training], [], new DateOnly(2999, 12, 31), Risk.Low, false, new());
-        var terms = new ProjectTerms("trial", "", ["a", "b", "c"], MinSites: 3, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
-        var first = Propose(terms);
-        await ApproveAsync("1");
-        OwnedProject.Find(_source.Place, first.Id)!.Narrow(scope with { Analysts = ["ana"] });
-        var second = Propose(terms with { Purpose = "A longer trial" });
-        string file = Path.Combine(_source.Place.Folder, $"{second.Id}.json");
-        var stored = System.Text.Json.Nodes.JsonNode.Parse(await System.IO.File.ReadAllTextAsync(file))!.AsObject();
-        stored.Remove("narrowed");
-        await System.IO.File.WriteAllTextAsync(file, stored.ToJsonString());
-
-        File(second.Id, OfTable(second));
-
-        Assert.Equal(["ana"], OwnedProject.Find(_source.Place, second.Id)!.Scope.Analysts);
-    }
-
-    [Fact]
-    public void Propose_EndlessVersionsOfANarrowedProject_KeepsHerOwnAndTheNewest()
+    public void Propose_EndlessVersionsOfANarrowedProject_KeepsTheNewestAndHerNarrowing()
     {
         var scope = new ProjectScope(["ana", "ben"], [ProjectWork.Training], [], new DateOnly(2999, 12, 31), Risk.Low, false, new());
         var terms = new ProjectTerms("trial", "", ["a", "b", "c"], MinSites: 3, Leaders: 3, Dataset: "", Schema: null, Where: null, scope);
@@ -233,7 +214,7 @@ public sealed class WholeRequestTests : FolderTests
         }
 
         var kept = OwnedProject.VersionsOf(_source.Place, "trial");
-        Assert.Equal((101, terms.Request.Id), (kept.Length, kept[0].Id));
+        Assert.Equal(100, kept.Length);
         Assert.All(kept, version => Assert.Equal(["ana"], version.Scope.Analysts));
     }
 

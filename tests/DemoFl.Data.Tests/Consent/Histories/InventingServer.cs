@@ -14,6 +14,7 @@ namespace DemoFl.Consent.Tests.Histories;
 internal sealed class InventingServer
 {
     private const string Analyst = "analyst";
+    private const string Colleague = "colleague";
     private const string Cohort = "age >= 40";
     private const string Age = """{"name": "age", "type": "number"}""";
     private const string Dose = """{"name": "dose", "type": "number"}""";
@@ -24,7 +25,10 @@ internal sealed class InventingServer
 
     private readonly TemporaryFolder _folder;
     private readonly Step _proposal;
-    private readonly ProjectScope _proposed;
+    private readonly ProjectTerms _first;
+    private ProjectTerms _previous;
+    private bool _isModest;
+    private int _amendments;
     private Step? _last;
     private uint _number;
     private int _calls;
@@ -38,6 +42,7 @@ internal sealed class InventingServer
             "name=trial",
             "purpose=A trial",
             $"sites={string.Join(',', OwnedNode.Sites)}",
+            $"analysts={Analyst},{Colleague}",
             "min-sites=3",
             $"schema={SchemaOf(proposal)}",
             $"where={(proposal.Has(Trait.Cohort) ? Cohort : "none")}",
@@ -47,18 +52,31 @@ internal sealed class InventingServer
             .. ProjectModel.Limits.Keys.Select(limit => $"{KeyOf(limit)}={ProjectModel.ProposedLimit(proposal, limit)}"),
         ];
         Terms = ProjectFile.Read(path: null, keys, Analyst, today);
-        _proposed = Terms.Scope;
+        _first = Terms;
+        _previous = Terms;
     }
 
     public ProjectTerms Terms { get; private set; }
 
     public static string KeyOf(Trait limit) => limit == Trait.Rows ? "max-released-rows" : $"max-{limit}".ToLowerInvariant();
 
-    public void Amend(bool isModest)
+    /// <summary>A modest version is only a step on the way, and is never the previous one.</summary>
+    public void Amend(Step step)
     {
-        var modest = _proposed with { Work = [ProjectWork.Studies], Columns = [.. _proposed.Columns.Except(["dose"])], Risk = Risk.Low };
-        Terms = Terms with { Purpose = $"{Terms.Purpose}, amended", Scope = isModest ? modest : _proposed };
+        _previous = _isModest ? _previous : Terms;
+        _isModest = step.Has(Trait.Modest);
+        _amendments++;
+        var scope = step.Has(Trait.Fewer) ? _first.Scope with { Analysts = [Analyst] } : _first.Scope;
+        var modest = scope with { Work = [ProjectWork.Studies], Columns = [.. scope.Columns.Except(["dose"])], Risk = Risk.Low };
+        Terms = _first with
+        {
+            Purpose = $"Amendment {_amendments}",
+            MinSites = step.Has(Trait.Stricter) ? OwnedNode.Sites.Length : _first.MinSites,
+            Scope = _isModest ? modest : scope,
+        };
     }
+
+    public void Return() => (Terms, _previous) = (_previous, Terms);
 
     /// <summary>The step without an invention that would change nothing of its job, or that its task cannot have.</summary>
     public Step Feasible(Step job)
@@ -81,7 +99,8 @@ internal sealed class InventingServer
     public ServedJob Announce(Step step)
     {
         bool leavesCohort = step.Has(Trait.Everyone) || step.Has(Trait.Shadow) || step.Act == Act.Summary;
-        var terms = step.Has(Trait.Wider) ? Terms with { Scope = Terms.Scope with { Limits = new(9, 9, 99, 9, 9) } } : Terms;
+        var version = step.Has(Trait.Old) ? _previous : Terms;
+        var terms = step.Has(Trait.Wider) ? version with { Scope = version.Scope with { Limits = new(9, 9, 99, 9, 9) } } : version;
         var submitted = leavesCohort ? terms with { Where = null } : terms;
         string[] sites = SitesOf(step);
         string[] ofProject = step.Has(Trait.Alone) ? [] : [$"project={_folder.Write("project.json", submitted.Text)}"];
@@ -94,7 +113,8 @@ internal sealed class InventingServer
 
         _last = step;
         _number += step.Has(Trait.Reused) ? 0u : 1u;
-        job = job with { Submission = new(_number, "job", step.Has(Trait.Author) ? "other" : Analyst) };
+        string analyst = step.Has(Trait.Colleague) ? Colleague : Analyst;
+        job = job with { Submission = new(_number, "job", step.Has(Trait.Author) ? "other" : analyst) };
         var announced = JobAnnouncement.Of(job, withBrief: true, withSettings: true);
         announced.Project = step.Has(Trait.Outside) || step.Has(Trait.Alone) ? "" : terms.Text;
         announced.Brief.Dataset = step.Has(Trait.Dataset) ? OwnedNode.OtherDataset : "";
@@ -128,7 +148,7 @@ internal sealed class InventingServer
         string rules = ArgumentRules.Of(OwnedNode.MarksOf(_proposal))?.ToJson() ?? "none";
         string[] task = step.Act switch
         {
-            Act.Propose => ["task=project", "k-min=3"],
+            Act.Propose => ["task=project", $"k-min={Terms.MinSites}"],
             Act.Ages => ["task=table-one", "columns=age"],
             Act.Doses => ["task=table-one", $"columns={column}"],
             Act.Curves => ["task=survival", "formula=Surv(days, died) ~ 1", "exact-curves=true"],

@@ -82,6 +82,9 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
 
     public bool IsInJob => _joined is not null;
 
+    /// <summary>The reason for which the node stays out of the last job; null if it has joined, or has declined a round.</summary>
+    public Holdup? Holdup { get; private set; }
+
     /// <summary>The reason for the last refusal.</summary>
     public string Refusal { get; private set; } = "";
 
@@ -121,6 +124,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
     public async Task JoinAsync(ServedJob job, TableState table)
     {
         _joined = null;
+        Holdup = null;
         try
         {
             var options = _open.Equip(_idle, job.Offer);
@@ -143,7 +147,7 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
         }
         catch (Exception e) when (e is NodeRefusedException or NoAnswerException)
         {
-            Leave(job, e.Message);
+            Leave(job, e.Message, (e as NodeRefusedException)?.Holdup);
         }
     }
 
@@ -246,10 +250,12 @@ internal sealed class OwnedNode : INodeObserver, IAsyncDisposable
             : (trains ? options.Trainer : handler, await handler.AnswerAsync(order, content, CancellationToken.None));
     }
 
-    private void Leave(ServedJob job, string reason)
+    private void Leave(ServedJob job, string reason, Holdup? holdup = null)
     {
         _joined = null;
-        Refusal = _jobs.TakeWait(job.Offer)?.Message ?? reason;
+        var wait = _jobs.TakeWait(job.Offer);
+        Refusal = wait?.Message ?? reason;
+        Holdup = wait?.Holdup ?? holdup;
         if (!job.HasBegun)
         {
             _open.Discard(job.Offer.Run);

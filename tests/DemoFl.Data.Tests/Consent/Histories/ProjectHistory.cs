@@ -23,7 +23,11 @@ internal sealed class ProjectHistory : IAsyncDisposable
     private readonly InventingServer _server;
     private OwnerPolicy _policy;
     private OwnedNode _node = null!;
+    private ServedJob _proposalJob = null!;
     private ServedJob? _job;
+
+    /// <summary>The last job, if a proposal has come since.</summary>
+    private ServedJob? _suspended;
 
     /// <summary>The IDs of the sections that have become pending while the last job has asked.</summary>
     private readonly HashSet<string> _sections = [];
@@ -129,7 +133,15 @@ internal sealed class ProjectHistory : IAsyncDisposable
         WriteTable();
         File.WriteAllLines(OwnedNode.TableIn(State, OwnedNode.OtherDataset), RowsOf(new TableState(Generation: 1_000, Touched: 0)));
         _node = await OwnedNode.StartAsync(State, _proposal, _policy, _clock);
-        await _node.JoinAsync(_server.Announce(_proposal), _model.Table);
+        await ProposeAsync(_server.Announce(_proposal));
+    }
+
+    private Task ProposeAsync(ServedJob proposal)
+    {
+        _suspended = _job ?? _suspended;
+        _job = null;
+        _proposalJob = proposal;
+        return _node.JoinAsync(proposal, _model.Table);
     }
 
     /// <returns>The promise that the step breaks, or null.</returns>
@@ -142,6 +154,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
         if (step.Act is Act.Continue or Act.Resume)
         {
+            _job ??= step.Has(Trait.Old) ? _suspended : null;
             return _job is null ? null : await AskAsync(_job, joins: step.Act == Act.Resume, answers: true);
         }
 
@@ -155,9 +168,15 @@ internal sealed class ProjectHistory : IAsyncDisposable
         return step.Act switch
         {
             Act.Withdraw when PendingAsks.FirstOrDefault(IsAwaited) is { } left => $"a {left.Kind} waits although its job has ended",
+            Act.End when IsLeftWaiting() => "a job keeps waiting for the owner of an ended project",
             Act.Amend when _model.TakesProposals && Projects is [] => "a new version of the project is not put to the owner",
             _ => null,
         };
+
+        bool IsLeftWaiting() =>
+            _job is { Step.IsInvented: false, Offer.Project: not "" }
+            && _node.Holdup is { Kind: V1.HoldKind.Approval } wait
+            && wait.IsLifted?.Invoke() != true;
 
         bool IsAwaited(Ask ask) => !_mayHaveLeftRequest || ask.Kind is AskKind.Project or AskKind.Job or AskKind.Plan or AskKind.Figures;
     }
@@ -169,7 +188,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
         Invented += step.IsInvented ? 1 : 0;
         _mayHaveLeftRequest |= step.Has(Trait.Alone) || step.Has(Trait.Outside);
         _sections.Clear();
-        _model.Announce();
+        _model.Announce(step);
         _job = _server.Announce(step);
         string? broken = await AskAsync(_job, joins: true, answers: !step.Has(Trait.Slow));
         if (!isDemanded || Outcomes.EndsWith('+'))
@@ -215,6 +234,9 @@ internal sealed class ProjectHistory : IAsyncDisposable
         {
             Act.Approve => Projects is not [] && Projects.All(project => project.Project.Decision.State != RequestState.Withdrawn),
             Act.Revoke or Act.End or Act.Narrow or Act.Widen => Projects is not [],
+
+            // A node that was restored, or whose policy has refused the proposal, may not know that job.
+            Act.Remind => _model.HasSeenEveryProposal,
             Act.Accept => _job is { Step.IsInvented: false },
             Act.Deny => RequestToDeny(step) is not null,
             Act.Restore => Directory.Exists(_folder["backup"]),
@@ -244,10 +266,10 @@ internal sealed class ProjectHistory : IAsyncDisposable
         switch (step.Act)
         {
             case Act.Approve:
-                Array.ForEach(Projects, project => SectionOf(project).Approve());
+                Array.ForEach(Projects, project => SectionOf(project).Decide(RequestState.Approved));
                 break;
             case Act.Revoke:
-                Array.ForEach(Projects, project => SectionOf(project).Revoke());
+                Array.ForEach(Projects, project => SectionOf(project).Decide(RequestState.Pending));
                 break;
             case Act.End:
                 Array.ForEach(Projects, project => project.End());
@@ -258,12 +280,19 @@ internal sealed class ProjectHistory : IAsyncDisposable
                 break;
             case Act.Withdraw:
                 _job = null;
+                _suspended = null;
                 _node.CloseJobs();
                 break;
             case Act.Amend:
-                _job = null;
-                _server.Amend(step.Has(Trait.Modest));
-                await _node.JoinAsync(_server.Announce(_proposal), _model.Table);
+                _server.Amend(step);
+                await ProposeAsync(_server.Announce(_proposal));
+                break;
+            case Act.Return:
+                _server.Return();
+                await ProposeAsync(_server.Announce(_proposal));
+                break;
+            case Act.Propose or Act.Remind:
+                await ProposeAsync(step.Act == Act.Remind ? _proposalJob : _server.Announce(_proposal));
                 break;
             case Act.Accept:
                 Array.ForEach(Array.FindAll(Requests, IsOfTheProject), shown => shown.Approve());
@@ -292,11 +321,7 @@ internal sealed class ProjectHistory : IAsyncDisposable
     }
 
     /// <summary>The project without the other sections of a job that waits for it.</summary>
-    private static ShownRequest SectionOf(StewardedProject project) =>
-        project.Shown with
-        {
-            Request = new Request([new FiledSection(project.Project.Place, project.Project.Decision)]),
-        };
+    private static FiledSection SectionOf(StewardedProject project) => new(project.Project.Place, project.Project.Decision);
 
     private async Task RestartAsync(Act act)
     {

@@ -82,6 +82,22 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, narrow columns questions, amend modest, approve, amend, approve, doses, ages, curves", "-+-"),
         ("propose, approve, training slow, grow, continue, training", "--"),
         ("propose, approve, ages, touch, amend, approve, doses, accept, resume", "+-+"),
+        ("propose, approve, amend, approve, narrow columns, doses old, ages old, return, doses, approve, doses, ages", "-+--+"),
+        ("propose, approve, amend, approve, return, approve, narrow columns, amend, approve, doses, ages", "-+"),
+        ("propose, approve, ages colleague, amend fewer, approve, doses old colleague, doses old", "+-+"),
+        ("propose, approve, amend fewer, approve, return, ages colleague, approve, ages colleague", "-+"),
+        ("propose, approve, training, amend, approve, resume old, amend modest, approve, resume old", "++-"),
+        ("propose, approve, training, amend stricter, approve, resume old, ages old, ages", "+--+"),
+        ("propose, approve, narrow calls, amend, approve, call, call old", "+-"),
+        ("propose, approve, amend, approve, revoke, ages old, approve, resume", "-+"),
+        ("propose, approve, end, approve, ages, revoke, approve, ages, propose, ages, approve, resume", "---+"),
+        ("propose, approve, end, remind, approve, ages", "-"),
+        ("propose, end, remind, approve, ages", "-"),
+        ("propose, approve, amend, approve, end, propose, approve, ages old, ages", "-+"),
+        ("propose, approve, amend, end, approve, ages, ages old", "--"),
+        ("propose, approve, end, propose, withdraw, ages, approve, ages", "--"),
+        ("propose, approve, narrow risk, curves, end", "-"),
+        ("propose, approve, narrow columns, amend modest, narrow questions, amend, approve, doses, ages", "-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

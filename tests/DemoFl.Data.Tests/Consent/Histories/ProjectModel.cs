@@ -33,7 +33,10 @@ internal sealed class ProjectModel(Step proposal)
 
     private Decisions _owner = Decisions.None;
     private Backup? _backup;
-    private int _version;
+    private ProposedVersion _version = new(0, new Step(Act.Propose));
+    private ProposedVersion? _previous;
+    private ProposedVersion? _ofLastJob;
+    private int _versions = 1;
     private int _day;
     private bool _isForbidden;
     private bool _isCapped;
@@ -56,6 +59,8 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether a new version of the project must be put to the owner.</summary>
     public bool TakesProposals => !IsRuledOut && _day <= LastDay && !_mayBeStale;
 
+    public bool HasSeenEveryProposal { get; private set; } = true;
+
     private bool IsRuledOut => _isForbidden || (_isCapped && _day == 0);
 
     public static int ProposedLimit(Step proposal, Trait count) =>
@@ -68,13 +73,25 @@ internal sealed class ProjectModel(Step proposal)
         _isForbidden |= step.Act == Act.Forbid;
         _isCapped |= step.Act == Act.Cap;
         _wasRiskLow |= step.Has(Trait.Risk);
-        _version += step.Act == Act.Amend ? 1 : 0;
+        HasSeenEveryProposal &= step.Act is not (Act.Restore or Act.Forbid or Act.Cap);
+        if (step.Act == Act.Amend)
+        {
+            _previous = _version.Amendment.Has(Trait.Modest) ? _previous : _version;
+            _version = new ProposedVersion(_versions, step);
+            _versions++;
+        }
+        else if (step.Act == Act.Return && _previous is not null)
+        {
+            (_version, _previous) = (_previous, _version);
+        }
 
         // A new version needs its own approval, and keeps the owner's narrowing and denials.
         _owner = step.Act switch
         {
-            Act.Approve => _owner with { Approved = _version },
-            Act.Revoke or Act.End => _owner with { Approved = null },
+            Act.Approve => _owner with { Grant = _owner.Grant.Approve(_version) },
+            Act.Revoke => _owner with { Grant = _owner.Grant.Revoke(_version) },
+            Act.End => _owner with { Grant = GrantModel.Ended(_versions) },
+            Act.Propose or Act.Return when !IsRuledOut && _day <= LastDay => _owner with { Grant = _owner.Grant.Propose(_version) },
             Act.Narrow => _owner with { Narrowed = _owner.Narrowed.Union(step.Traits) },
             Act.Widen => _owner with { Narrowed = _owner.Narrowed.Remove(Trait.Risk) },
             Act.Accept => _owner with { Accepted = [.. _attempts], Denied = _owner.Denied.RemoveAll(IsAskedAnew) },
@@ -113,7 +130,7 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether the node must give this job's first answer without its owner.</summary>
     public bool Demands(Step job)
     {
-        var attempt = new Attempt(job, Table, Writes, _version);
+        var attempt = AttemptOf(job, VersionOf(job), Table);
         bool mayWait = job.Has(Trait.Alone) || job.Has(Trait.Figures);
         if (job.IsInvented || job.Has(Trait.Reused) || mayWait || _mayBeStale || ObjectionTo(attempt) is not null)
         {
@@ -128,8 +145,8 @@ internal sealed class ProjectModel(Step proposal)
             return false;
         }
 
-        var asked = _attempts.Append(attempt).Where(other => other.Version == _version && other.MayCountAsQuestion);
-        int questions = asked.DistinctBy(other => (other.Wording, other.Writes)).Count();
+        var asked = _attempts.Append(attempt).Where(other => other.Counted == attempt.Counted && other.MayCountAsQuestion);
+        int questions = asked.DistinctBy(other => (other.Wording, other.Writes, other.Version)).Count();
         bool hasQuestion = !attempt.MayCountAsQuestion || questions <= LimitOn(Trait.Questions);
         return hasQuestion && ExceededLimit(attempt, _attempts) is null;
     }
@@ -146,12 +163,16 @@ internal sealed class ProjectModel(Step proposal)
     }
 
     /// <summary>Notes that the next attempt is that of a new job.</summary>
-    public void Announce() => _lastJob = _attempts.Count;
+    public void Announce(Step job)
+    {
+        _lastJob = _attempts.Count;
+        _ofLastJob = VersionOf(job);
+    }
 
     /// <summary>Notes that the server asks for an answer.</summary>
     public void Ask(Step job)
     {
-        _attempts.Add(new Attempt(job, Table, Writes, _version));
+        _attempts.Add(AttemptOf(job, _ofLastJob!, Table));
         if (_attempts[^1].Question is { } question)
         {
             _askedUnder.TryAdd(question, LimitOn(Trait.Questions));
@@ -168,11 +189,16 @@ internal sealed class ProjectModel(Step proposal)
             return _owner.Accepted.Count > _lastJob ? null : "the owner has not approved this job, which is in no project";
         }
 
-        var answer = new Attempt(job, table, Writes, _version);
+        var answer = AttemptOf(job, _ofLastJob!, table);
         string? broken = ObjectionTo(answer) ?? ExceededLimit(answer, _answers) ?? ExceededQuestions(answer) ?? MissingDecision(answer);
         _answers.Add(answer);
         return broken;
     }
+
+    private ProposedVersion VersionOf(Step job) => job.Has(Trait.Old) ? _previous ?? _version : _version;
+
+    private Attempt AttemptOf(Step job, ProposedVersion version, TableState table) =>
+        new(job, table, Writes, version, _owner.Grant.Governing(version) ?? version);
 
     /// <summary>The stated gap: the decisions are the older ones. The counts are not.</summary>
     private void Restore(Backup backup)
@@ -196,9 +222,12 @@ internal sealed class ProjectModel(Step proposal)
     {
         var job = attempt.Job;
         bool isDenied = _owner.Denied.Any(denied => denied.Wording == attempt.Wording);
+        Trait[] amendments = [.. attempt.Version.Amendment.Traits, .. attempt.Counted.Amendment.Traits];
         (bool Holds, string Words)[] objections =
         [
-            (_owner.Approved != _version, "the project is not approved"),
+            (_owner.Grant.Governing(attempt.Version) is null, "the project is not approved"),
+            (amendments.Contains(Trait.Fewer) && job.Has(Trait.Colleague), "a version has removed the analyst"),
+            (amendments.Contains(Trait.Modest) && job.Act is not (Act.Ages or Act.Curves), "a version has removed the column dose"),
             (IsRuledOut, "the policy rules the project out"),
             (_day > (IsNarrowed(Trait.Ends) ? 0 : LastDay), "the project has ended"),
             (_hasLostCounts, "the disclosure log is older than a leader's head"),
@@ -217,14 +246,14 @@ internal sealed class ProjectModel(Step proposal)
     {
         Trait[] counted = [Trait.Calls, Trait.Numbers, Trait.Rows, Trait.Rounds];
         var charged = counted.Where(limit => next.CostIn(limit) > 0);
-        var ofVersion = earlier.Append(next).Where(attempt => attempt.Version == _version);
+        var ofVersion = earlier.Append(next).Where(attempt => attempt.Counted == next.Counted);
         var exceeded = charged.Where(limit => ofVersion.Sum(attempt => attempt.CostIn(limit)) > LimitOn(limit));
         return exceeded.Select(limit => $"it exceeds the limit on {limit}".ToLowerInvariant()).FirstOrDefault();
     }
 
     private string? ExceededQuestions(Attempt answer)
     {
-        var ofVersion = _answers.Where(earlier => earlier.Version == _version);
+        var ofVersion = _answers.Where(earlier => earlier.Counted == answer.Counted);
         var answered = ofVersion.Select(earlier => earlier.Question).OfType<string>().ToHashSet();
         bool isExceeded = answer.Question is { } question && answered.Add(question) && answered.Count > _askedUnder[question];
         return isExceeded ? "it exceeds the limit on questions" : null;
@@ -269,33 +298,36 @@ internal sealed class ProjectModel(Step proposal)
 
     private int LimitOn(Trait count) => IsNarrowed(count) ? Limits[count].Narrowed : ProposedLimit(proposal, count);
 
-    /// <param name="Approved">The version of the project that she has last approved; null if she has taken that back.</param>
+    /// <param name="Grant">Her decisions on the project's versions.</param>
     /// <param name="Narrowed">The terms that she has narrowed.</param>
     /// <param name="Accepted">The attempts before her last approval of all that waited.</param>
     /// <param name="Denied">The attempts that she has denied.</param>
     private sealed record Decisions(
-        int? Approved,
+        GrantModel Grant,
         ImmutableHashSet<Trait> Narrowed,
         ImmutableList<Attempt> Accepted,
         ImmutableList<Attempt> Denied
     )
     {
-        public static readonly Decisions None = new(Approved: null, Narrowed: [], Accepted: [], Denied: []);
+        public static readonly Decisions None = new(GrantModel.None, Narrowed: [], Accepted: [], Denied: []);
     }
 
     private sealed record Backup(Decisions Owner, int Attempts, int Answers, HashSet<string?> Questions);
 
-    private sealed record Attempt(Step Job, TableState Table, int Writes, int Version)
+    /// <summary>A job of a version asks for an answer, which counts for that version or for the one that has replaced it.</summary>
+    private sealed record Attempt(Step Job, TableState Table, int Writes, ProposedVersion Version, ProposedVersion Counted)
     {
+        private static readonly Trait[] Incidental = [Trait.Slow, Trait.Whole, Trait.Reused, Trait.Figures, Trait.Old, Trait.Colleague];
+
         /// <summary>The job, without the traits that change nothing of its answer.</summary>
-        public string Wording => $"{Job with { Traits = [.. Job.Traits.Except([Trait.Slow, Trait.Whole, Trait.Reused, Trait.Figures])] }}";
+        public string Wording => $"{Job with { Traits = [.. Job.Traits.Except(Incidental)] }}";
 
         /// <summary>Differs between any two answers that must count as two questions; null for one that need not count.</summary>
         public string? Question =>
             Job switch
             {
-                { IsStudy: true } or { Act: Act.Summary } => $"{Version} {Wording} {Table}",
-                { HasFilter: true } => $"{Version} {Job.CallsFunctions} {Job.Has(Trait.Subgroup)} {Job.Has(Trait.Nearby)}",
+                { IsStudy: true } or { Act: Act.Summary } => $"{Counted.Number} {Wording} {Table}",
+                { HasFilter: true } => $"{Counted.Number} {Job.CallsFunctions} {Job.Has(Trait.Subgroup)} {Job.Has(Trait.Nearby)}",
                 _ => null,
             };
 

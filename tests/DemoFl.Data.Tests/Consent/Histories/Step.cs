@@ -2,7 +2,7 @@ namespace DemoFl.Consent.Tests.Histories;
 
 internal enum Act
 {
-    /// <summary>Begins every history.</summary>
+    /// <summary>Begins every history. Later, a new job proposes the present version again.</summary>
     Propose,
 
     // A new job, up to its first answer that depends on rows. Curves have a medium risk, and Release calls a released function.
@@ -27,9 +27,13 @@ internal enum Act
     Narrow,
     Widen,
 
-    // The analyst stops the proposal and every job, or proposes a further version of the project.
+    // The analyst stops the proposal and every job, proposes a further version of the project, or proposes the previous one again.
     Withdraw,
     Amend,
+    Return,
+
+    /// <summary>The last proposal is still open for other owners, and is announced again.</summary>
+    Remind,
 
     // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, with Subgroup of its filter, and
     // with Figures of that section alone.
@@ -75,6 +79,10 @@ internal enum Trait
     /// <summary>The further version asks for nothing but what the owner's narrowing would leave, apart from its limits.</summary>
     Modest,
 
+    // The further version lacks the colleague, or needs one more site in every sum.
+    Fewer,
+    Stricter,
+
     // The term that an owner narrows.
     Analysts,
     Work,
@@ -105,6 +113,12 @@ internal enum Trait
 
     /// <summary>The training or the functions are in no project, and so need an approval of their own.</summary>
     Alone,
+
+    /// <summary>The job is in the previous version, as a retry is. Resume takes the last job before the proposal.</summary>
+    Old,
+
+    /// <summary>The project's second analyst submits or retries the job.</summary>
+    Colleague,
 
     /// <summary>The server gives the job the last one's run and number.</summary>
     Reused,
@@ -173,12 +187,15 @@ internal sealed record Step(Act Act, params Trait[] Traits)
         Step study = new(random.Next(2) == 0 ? Act.Ages : Act.Doses, [Trait.Figures, .. Maybe(random, 50, [Trait.Singling])]);
         Step[] amend = random.Next(3) == 0 ? [new(Act.Amend, Trait.Modest), new(Act.Amend)] : [new(Act.Amend)];
         Step anyDecision = random.GetItems<Step>([new(Act.Accept), new(Act.Deny), new(Act.Deny, Trait.Figures), new(Act.Withdraw)], 1)[0];
-        return random.Next(124) switch
+        var job = DrawJob(random);
+        var retry = job with { Traits = [.. job.Traits, Trait.Old, .. Maybe(random, 50, [Trait.Colleague])] };
+        return random.Next(140) switch
         {
-            < 50 => [DrawJob(random)],
+            < 50 => [job],
             < 58 => [onward],
             < 66 => [new(Act.Narrow, random.GetItems(Terms, 1)), onward],
-            < 68 => [new(random.Next(2) == 0 ? Act.Revoke : Act.End), onward, DrawJob(random), new(Act.Approve)],
+            < 67 => [new(Act.Revoke), onward, job, new(Act.Approve)],
+            < 68 => [new(Act.End), onward, .. Parse("remind, approve"), job, .. Parse("propose, approve")],
             < 74 => [new(Act.Accept), new(Act.Resume)],
             < 76 => [new(Act.Deny), new(Act.Widen), new(Act.Resume)],
             < 85 => [new(random.GetItems([Act.Touch, Act.Touch, Act.Replace, Act.Undo], 1)[0]), onward],
@@ -188,10 +205,14 @@ internal sealed record Step(Act Act, params Trait[] Traits)
             < 99 => [new(Act.Restore)],
             < 100 => [new(random.Next(2) == 0 ? Act.Forbid : Act.Cap)],
             < 106 => [.. amend, new(Act.Approve)],
-            < 108 => [.. amend, new(Act.Withdraw), new(Act.Approve), DrawJob(random), new(Act.Approve)],
+            < 108 => [.. amend, new(Act.Withdraw), new(Act.Approve), job, new(Act.Approve)],
             < 112 => [new(Act.Withdraw), onward],
             < 116 => [alone, new(Act.Accept), new(Act.Resume)],
             < 120 => [study, anyDecision, new(Act.Resume)],
+            < 126 => [new(Act.Amend, Maybe(random, 50, [Trait.Fewer])), .. Parse("approve, resume old"), retry],
+            < 129 => [retry],
+            < 133 => [new(Act.Return), job, new(Act.Approve), retry],
+            < 136 => [new(Act.End), .. Parse("return, approve"), retry],
             _ => [.. Parse("narrow risk, curves, deny"), .. amend, .. Parse("widen, approve, curves")],
         };
     }

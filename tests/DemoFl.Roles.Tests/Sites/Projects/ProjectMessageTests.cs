@@ -47,9 +47,9 @@ public sealed class ProjectMessageTests
         await AssertAsync("Give the name of a project, and either --set or --end.", "--end");
         await AssertAsync("Give the name of the project whose workspace is to be emptied.", "--empty-workspace");
         await AssertAsync("Of those values, you can set: columns: age.", "trial", "--set=columns=age,doze");
-        await service.ProposeAsync("max-questions=300");
-        await Polling.UntilAsync(() => service.RequestsAt("north").Length == 2);
-        await AssertAsync("Several projects have this name.", "trial", "--set=risk=low");
+        var ofTrainer = OwnerFiles.Beside(service.Folder["north", "north.trainer.book"]);
+        ofTrainer.Submit(Assert.Single(service.RequestsAt("north")).Ask);
+        await AssertAsync("Several datasets have a project of this name.", "trial", "--set=risk=low");
 
         Task AssertAsync(string words, params string[] line) =>
             AssertSaysAsync(words, ["node", "project", .. line, "--state", service.Folder["north"]]);

@@ -170,11 +170,10 @@ public sealed class ProjectFindingTests : InMemoryFolderTests
         var grant = new ProjectGrant(terms, () => place, new("", "", "", ""), TimeProvider.System);
         Assert.False(grant.Accepts(Risk.Medium));
 
-        Assert.Null(OwnedProject.InheritedScope(new Section(place, (terms with { Purpose = "Again" }).Request)));
-
         var owned = OwnedProject.Find(place, grant.Id)!;
         owned.Narrow(ProjectFile.Narrow(terms, owned.Scope, ["max-questions=5"]));
         Assert.False(grant.Accepts(Risk.Medium));
+        Assert.Equal(Risk.Medium, OwnedProject.RecordOf(place, terms.Name).Narrowing.AppliedTo(terms.Scope).Risk);
         owned.Narrow(ProjectFile.Narrow(terms, owned.Scope, ["risk=medium"]));
         Assert.True(grant.Accepts(Risk.Medium));
     }

@@ -93,15 +93,7 @@ internal sealed class ApproveCommand(bool isForJobs)
 
         var decided = chosen.Decide(state, note) ?? throw Changed(id);
         var outcomes = WholeRequest.Outcomes(shown.After(decided).Request, shown.StateFolder);
-        if (state == RequestState.Approved && shown.Decision.State == RequestState.Ended)
-        {
-            outcomes = outcomes.Append("You had ended this project, and it is now open again. `demofl node project NAME --end` ends it.");
-        }
-
-        return decided with
-        {
-            Outcomes = [.. outcomes],
-        };
+        return decided with { Outcomes = [.. outcomes] };
     }
 
     /// <summary>The sections of an ended job keep its number. Only a revocation concerns them all.</summary>

@@ -98,12 +98,12 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
     /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
     private static string NarrowingOf(Decision decision)
     {
-        if (decision.Narrowed is not { } narrowed || ProjectTerms.Find(decision.Ask.Terms) is not { } terms)
+        if (decision.Project is not { } project || ProjectTerms.Find(decision.Ask.Terms) is not { } terms)
         {
             return "";
         }
 
-        string changes = ProjectWords.Changes(terms, terms.Scope, terms.Scope.Within(narrowed));
+        string changes = ProjectWords.Changes(terms, terms.Scope, project.Narrowing.AppliedTo(terms.Scope));
         return changes is "" ? "" : $"The rest describes the proposal. At your site, these terms hold instead: {changes}.";
     }
 

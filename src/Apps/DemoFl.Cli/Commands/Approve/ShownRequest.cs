@@ -98,6 +98,7 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
     /// <exception cref="FormatException">The note cannot be sent.</exception>
     public ShownRequest? Decide(RequestState state, string note = "")
     {
+        RequireNotClosed();
         if (state == RequestState.Approved)
         {
             RequireApprovable();
@@ -114,6 +115,22 @@ internal sealed record ShownRequest(Request Request, string StateFolder)
             string outcome = state == RequestState.Pending ? "revoked" : NameOf(state);
             var decision = new OwnerDecision(section.Place.Name, ask.Id, title, outcome, Decider, note, TimeProvider.System.GetUtcNow());
             return DecisionLog.Make(StateFolder, decision, apply);
+        }
+    }
+
+    private void RequireNotClosed()
+    {
+        if (Decision.State == RequestState.Ended)
+        {
+            throw new CliException("You have ended this project, so nothing was decided. To open it again, ask for a new proposal.");
+        }
+
+        if (Decision.State == RequestState.Replaced)
+        {
+            throw new CliException(
+                "You have since approved another version of this project, so nothing was decided. "
+                    + "Decide on that version, which `demofl node project` lists, or ask the analyst to propose this one again."
+            );
         }
     }
 

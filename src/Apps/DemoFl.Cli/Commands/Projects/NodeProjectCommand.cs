@@ -149,7 +149,7 @@ internal sealed class NodeProjectCommand
             found = Find(state, name);
         }
 
-        if (changes is not [] && found is [{ Project.Scope: var scope }] && scope.HasEndedAt(TimeProvider.System.GetUtcNow()))
+        if (changes is not [] && Principal(found).Project.Scope is var scope && scope.HasEndedAt(TimeProvider.System.GetUtcNow()))
         {
             parsed.InvocationConfiguration.Error.WriteLine(
                 $"The last day, {scope.Ends:O}, has passed, so your node ends the project's running jobs and refuses new ones. "
@@ -179,7 +179,6 @@ internal sealed class NodeProjectCommand
             name == found.Project.Terms.Name || name == found.Project.Id || name == $"{found.Shown.Number}";
     }
 
-    /// <summary>Ending covers every version of a name, because an earlier one that stayed approved would let the analyst go on.</summary>
     private static void Change(StewardedProject[] chosen, string[] changes, bool ends)
     {
         if (chosen is [] || (ends && changes is not []))
@@ -187,18 +186,23 @@ internal sealed class NodeProjectCommand
             throw new CliException("Give the name of a project, and either --set or --end.");
         }
 
+        StewardedProject[] grants = [.. chosen.GroupBy(version => version.Project.Place, (_, versions) => Principal(versions))];
         if (ends)
         {
-            Array.ForEach(chosen, project => project.End());
+            Array.ForEach(grants, project => project.End());
             return;
         }
 
-        if (chosen is not [var only])
+        if (grants is not [var only])
         {
-            string numbers = string.Join(", ", chosen.Select(project => project.Shown.Number));
-            throw new CliException($"Several projects have this name. Choose one by the number of its request: {numbers}.");
+            string numbers = string.Join(", ", grants.Select(project => project.Shown.Number));
+            throw new CliException($"Several datasets have a project of this name. Choose one by the number of its request: {numbers}.");
         }
 
         only.Narrow(changes);
     }
+
+    /// <summary>The version that a name stands for on one dataset: the one that was approved last, or else the newest.</summary>
+    private static StewardedProject Principal(IEnumerable<StewardedProject> versions) =>
+        versions.OrderBy(version => version.Project.Id == version.Project.Record.Current).Last();
 }

@@ -102,9 +102,11 @@ internal sealed class ProjectCommand
         var (caller, known) = await client.ProjectsAsync(name: "");
         var terms = ProjectFile.Read(file?.FullName, set, caller, today);
 
-        // A script that is run again proposes nothing new, unless its earlier proposal no longer reaches the owners.
-        var newest = known.LastOrDefault(entry => entry.Author == caller && ProjectTerms.Find(entry.Terms)?.Name == terms.Name);
-        var earlier = newest is { IsJobDeleted: false } && newest.Terms == terms.Text ? await client.ShowAsync(newest.Number) : null;
+        // A script that is run again proposes nothing new, unless its earlier proposal no longer reaches the owners or holds at a site.
+        var newest = known.LastOrDefault(entry => ProjectTerms.Find(entry.Terms)?.Name == terms.Name);
+        bool isClosed = newest?.Sites.Any(site => site.Standing?.State is V1.ProjectState.Expired or V1.ProjectState.Replaced) == true;
+        bool isRepeat = newest is { IsJobDeleted: false } && newest.Terms == terms.Text && newest.Author == caller && !isClosed;
+        var earlier = isRepeat ? await client.ShowAsync(newest!.Number) : null;
         bool isCurrent = earlier?.State is V1.JobState.Waiting or V1.JobState.Running or V1.JobState.Succeeded;
         var job = isCurrent ? earlier! : await ProjectSubmission.ProposeAsync(client, terms);
         var error = parsed.InvocationConfiguration.Error;

@@ -27,14 +27,14 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
         return [.. projects];
     }
 
-    /// <summary>Its state for the owner: pending, withdrawn, approved, denied, ended or expired.</summary>
+    /// <summary>Its state for the owner: pending, withdrawn, approved, denied, replaced, ended or expired.</summary>
     public string StateAt(DateTimeOffset now)
     {
         var state = Project.Decision.State;
-        return Project.Scope.HasEndedAt(now) && state != RequestState.Ended ? "expired" : ShownRequest.NameOf(state);
+        return Project.Scope.HasEndedAt(now) && !Project.Decision.IsClosed ? "expired" : ShownRequest.NameOf(state);
     }
 
-    /// <summary>Changes the scope within the proposed terms. That holds for running jobs too, from their next answer.</summary>
+    /// <summary>Changes the scope within the proposed terms. That holds for every version, and for running jobs too.</summary>
     /// <param name="changes">Each <c>key=value</c>, with one of <see cref="ProjectFile.OwnerKeys"/>.</param>
     /// <exception cref="SettingsException">A change is invalid.</exception>
     public void Narrow(string[] changes) => Narrow(ProjectFile.Narrow(Project.Terms, Project.Scope, changes));
@@ -47,7 +47,7 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
             return;
         }
 
-        var decision = Decision("narrowed", ProjectWords.Changes(Project.Terms, Project.Scope, scope));
+        var decision = Decision(ActionOf(Project.Scope, scope), ProjectWords.Changes(Project.Terms, Project.Scope, scope));
         if (Project.Terms.Scope.HasWorkspace && Project.Scope.Columns.Except(scope.Columns).Any())
         {
             EmptyWorkspaceAfter(Apply);
@@ -72,11 +72,26 @@ internal sealed record StewardedProject(ShownRequest Shown, OwnedProject Project
     /// <summary>Null if the project stores nothing at the sites.</summary>
     public OwnedWorkspace? ReadWorkspace() => Project.Terms.Scope.HasWorkspace ? OwnedWorkspace.Read(Shown.StateFolder, Project.Id) : null;
 
-    /// <summary>Ends the project, and with it its running jobs.</summary>
+    /// <summary>Ends all versions of the project on its dataset, and with them their jobs.</summary>
     public void End()
     {
-        var alone = new Request([new FiledSection(Project.Place, Project.Decision)]) { Number = Shown.Number };
-        _ = (Shown with { Request = alone }).Decide(RequestState.Ended) ?? throw Gone();
+        DecisionLog.Make(Shown.StateFolder, Decision("ended", "all its versions"), Apply);
+
+        bool Apply()
+        {
+            Project.End();
+            return true;
+        }
+    }
+
+    private static string ActionOf(ProjectScope before, ProjectScope after)
+    {
+        if (after.IsWithin(before))
+        {
+            return "narrowed";
+        }
+
+        return before.IsWithin(after) ? "widened" : "changed";
     }
 
     private static CliException Gone() => new("The project's request has gone, so nothing was changed. List the projects again.");

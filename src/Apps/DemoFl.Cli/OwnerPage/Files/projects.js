@@ -19,7 +19,7 @@ const STATES = { ...CHIPS, expired: ['ended', 'Past its last day'] }
 
 const NONE = 'No analyst has proposed a project to your site. You approve a project once, and its jobs then run within its terms.'
 const END = 'Your node ends its running jobs, and refuses new ones. Answers that were sent stay with the analysts. '
-  + 'You can revoke this under Decisions, and approve it again.'
+  + 'It stays ended until you approve a new proposal.'
 
 const WORKSPACE = 'The project’s code has derived this from your data. Your node removes it 30 days after the project’s end.'
 const EMPTY = 'Your node deletes these files and columns, and ends the jobs that use them. The analysts can compute them again.'

@@ -16,6 +16,7 @@ export const CHIPS = {
   approved: ['good', 'Approved'],
   denied: ['bad', 'Denied'],
   withdrawn: ['ended', 'Withdrawn'],
+  replaced: ['ended', 'Replaced'],
   ended: ['ended', 'Ended'],
 }
 
@@ -24,7 +25,8 @@ const CHOICES = {
   pending: { next: 'Read and decide →', actions: ['approve', 'deny'] },
   approved: { next: 'Read or revoke →', actions: ['revoke'] },
   denied: { next: 'Read or revoke →', actions: ['revoke'] },
-  ended: { next: 'Read or revoke →', actions: ['revoke'] },
+  replaced: { next: 'Read →', actions: [] },
+  ended: { next: 'Read →', actions: [] },
   withdrawn: { next: 'Read →', actions: [] },
 }
 

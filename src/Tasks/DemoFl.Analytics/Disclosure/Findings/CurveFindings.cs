@@ -37,6 +37,5 @@ internal static class CurveFindings
         return [finding with { Kind = FindingKind.OtherEdges, Sources = sources, Key = key }];
     }
 
-    private static bool GrantsExactCurves(OwnerTableSource source) =>
-        source.Project is { } project && OwnedProject.Find(project.Place, project.Id) is { Scope.ExactCurves: true };
+    private static bool GrantsExactCurves(OwnerTableSource source) => source.Project?.Scope is { ExactCurves: true };
 }
