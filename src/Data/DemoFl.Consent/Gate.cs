@@ -95,14 +95,11 @@ internal sealed record Gate
     /// <summary>The grant under an ask's ID, for any version of the data; null if there is none.</summary>
     public Grant? GrantOf(ConsentPlace place, string id) => GrantIn(LastDecision(place, id));
 
-    /// <summary>Notes that the job relies on the approval of a finding, if the owner has ever given one under this ID.</summary>
-    public void RelyOn(ConsentPlace place, string id)
-    {
-        if (LastDecision(place, id) is ({ State: RequestState.Approved } or { IsRevoked: true }) and { Ask: var ask })
-        {
-            NoteUse(place, ask);
-        }
-    }
+    /// <summary>The finding under an ID if the owner has approved it, even if she has since revoked that; otherwise null.</summary>
+    public static Ask? OnceApproved(ConsentPlace place, string id) =>
+        LastDecision(place, id) is ({ State: RequestState.Approved } or { IsRevoked: true }) and { Ask: { IsFinding: true } ask }
+            ? ask
+            : null;
 
     /// <summary>The verdict on the approvals on which the job relies. One that the owner has revoked is put to her again.</summary>
     public Verdict DecideOnUsed() => Decide([.. Requests!.Used.Revoked(Job!)]);

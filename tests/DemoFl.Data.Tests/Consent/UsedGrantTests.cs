@@ -16,7 +16,7 @@ public sealed class UsedGrantTests : FolderTests
     {
         Approve(CloseRows);
         Assert.Null(GateOf(1).Decide(new Section(Place, CloseRows)).Blocking);
-        GateOf(2).RelyOn(Place, CloseRows.Id);
+        GateOf(2).Decide(new Section(Place, Gate.OnceApproved(Place, CloseRows.Id)!));
 
         Place.Approvals.Decide(CloseRows, Enum.Parse<RequestState>(decision));
         Assert.Equal([true, true, false], [IsStopped(1), IsStopped(2), IsStopped(3)]);

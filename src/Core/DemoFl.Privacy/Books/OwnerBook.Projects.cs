@@ -3,9 +3,9 @@ namespace DemoFl.Privacy;
 // The use of projects. It is stored in the log itself, so that a rollback is detected exactly when one of the privacy budget is.
 internal sealed partial class OwnerBook
 {
-    /// <summary>The versions of the table that any project has had answers from. An analyst can compare those of two projects.</summary>
+    /// <summary>Each project's entry, with the versions of the table that have answered it. An analyst can compare two projects.</summary>
     /// <exception cref="BookRefusalException">The log is a stale copy.</exception>
-    internal RowSetSketch.PersonSet[] ProjectTables() => [.. LoadUsable().Projects.SelectMany(use => use.Tables)];
+    internal ProjectUse[] ProjectUses() => [.. LoadUsable().Projects];
 
     /// <summary>Charges a project before its answer is computed or sent. There are no refunds.</summary>
     /// <param name="project">The ID of its request.</param>

@@ -29,6 +29,6 @@ internal interface ISiteRecord
     /// <summary>The same for a job whose sums go on without single sites; null if the owner has approved that for these sites.</summary>
     string? AskToContinue(ValueList<NodeId> sites);
 
-    /// <summary>Notes that the job answers with these sites, so that it stops if the owner revokes an approval of them.</summary>
-    void RelyOnApproval(ValueList<NodeId> sites);
+    /// <summary>The same for sites that need no new approval; null unless the owner has revoked an earlier one of them.</summary>
+    string? AskAgain(ValueList<NodeId> sites);
 }

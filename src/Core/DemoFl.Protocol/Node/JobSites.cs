@@ -44,9 +44,9 @@ internal sealed class JobSites(RunId run, ISiteRecord record)
         }
 
         // A set may be known only because it was approved for an earlier job.
-        if (Own?.Sites != set.Sites)
+        if (Own?.Sites != set.Sites && record.AskAgain(set.Sites) is { } revoked)
         {
-            record.RelyOnApproval(set.Sites);
+            return new Decline(DeclineCause.ChangedSites, revoked);
         }
 
         return null;

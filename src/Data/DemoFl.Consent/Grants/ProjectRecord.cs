@@ -25,6 +25,10 @@ internal sealed record ProjectRecord(
     [JsonPropertyOrder(-1)]
     public int Format { get; } = CurrentFormat;
 
+    /// <summary>The IDs of all versions that she has ever approved.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Versions => Former.Keys.Append(Current).OfType<string>();
+
     /// <summary>The record of a project on which the owner has decided nothing.</summary>
     public static ProjectRecord Empty(string name) =>
         new(name, Narrowing.None, Current: null, ImmutableSortedDictionary<string, RequestState>.Empty, IsEnded: false);
@@ -51,8 +55,7 @@ internal sealed record ProjectRecord(
 
     public ProjectRecord Ended()
     {
-        var versions = Former.Keys.Append(Current).OfType<string>();
-        var former = versions.ToImmutableSortedDictionary(version => version, _ => RequestState.Ended);
+        var former = Versions.ToImmutableSortedDictionary(version => version, _ => RequestState.Ended);
         return this with { Current = null, Former = former, IsEnded = true };
     }
 }

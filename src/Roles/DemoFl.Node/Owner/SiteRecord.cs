@@ -80,43 +80,24 @@ internal sealed class SiteRecord : ISiteRecord
     public static RecordException Unusable(string book, Exception cause) =>
         new($"The record of sites beside {book} cannot be used: {cause.Message.TrimEnd('.')}. Fix that, and the node joins again.", cause);
 
-    public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
-    {
-        try
+    public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed) =>
+        RefusalOf(() =>
         {
-            bool isTold = exposed.Count > 0 && sites.Count >= _code?.Named && Guarded(() => IdsOf(exposed).All(IsTold));
-            if (!isTold && !Guarded(() => _requests.AreApproved(IdsOf(sites))))
+            bool isTold = exposed.Count > 0 && sites.Count >= _code?.Named && IdsOf(exposed).All(IsTold);
+            if (!isTold && !_requests.AreApproved(IdsOf(sites)))
             {
-                Guarded(() => Require(IdsOf(sites), ExposedIds(exposed)));
+                Require(IdsOf(sites), ExposedIds(exposed));
             }
+        });
 
-            return null;
-        }
-        catch (NoAnswerException refusal)
-        {
-            return refusal.Message;
-        }
-    }
+    /// <summary>The rule group-median has fixed groups of its own, which its declaration states.</summary>
+    public string? AskToContinue(ValueList<NodeId> sites) =>
+        _job.AveragingKeys.Contains("rule")
+            ? null
+            : RefusalOf(() => _requests.RequireContinuing(IdsOf(sites), _job.Table?.ColumnNames ?? []));
 
-    public string? AskToContinue(ValueList<NodeId> sites)
-    {
-        try
-        {
-            // The rule group-median has fixed groups of its own, which its declaration states.
-            if (!_job.AveragingKeys.Contains("rule"))
-            {
-                Guarded(() => _requests.RequireContinuing(IdsOf(sites), _job.Table?.ColumnNames ?? []));
-            }
-
-            return null;
-        }
-        catch (NoAnswerException refusal)
-        {
-            return refusal.Message;
-        }
-    }
-
-    public void RelyOnApproval(ValueList<NodeId> sites) => Guarded(() => _requests.RelyOnApproval(IdsOf(sites)));
+    public string? AskAgain(ValueList<NodeId> sites) =>
+        RefusalOf(() => _requests.RequireEarlier(IdsOf(sites), waitsInQueue: !_job.Declaration.CallsFunctions()));
 
     /// <summary>Appends a job's set durably.</summary>
     public void Add(SiteSet set)
@@ -174,18 +155,24 @@ internal sealed class SiteRecord : ISiteRecord
         }
     }
 
-    private void Guarded(Action work) =>
-        Guarded(() =>
-        {
-            work();
-            return true;
-        });
-
-    private bool Guarded(Func<bool> work)
+    private string? RefusalOf(Action require)
     {
         try
         {
-            return work();
+            Guarded(require);
+            return null;
+        }
+        catch (NoAnswerException refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    private void Guarded(Action work)
+    {
+        try
+        {
+            work();
         }
         catch (Exception e) when (e is InvalidDataException or BookRefusalException || RecordException.IsDenial(e))
         {

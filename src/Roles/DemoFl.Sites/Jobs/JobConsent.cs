@@ -1,5 +1,6 @@
 using DemoFl.Analytics;
 using DemoFl.Analytics.BySite;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Projects;
 using DemoFl.Consent;
@@ -221,7 +222,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
             return;
         }
 
-        const string Revoked = "its owner has withdrawn an approval that the job needs";
+        const string Revoked = DatasetConsent.Withdrawn;
         string refusal = objection.IsDenial ? objection.WithNote(Revoked) : $"{Revoked}; {objection.Section.Ask.HowToApprove}";
 
         // A job that continued without this site would reveal its update, so the decline ends the run.

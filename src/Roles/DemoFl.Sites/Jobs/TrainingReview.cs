@@ -179,7 +179,7 @@ internal sealed class TrainingReview(LocalDataset dataset, int party, int minRow
             place.Consent.AwaitFurther(request);
         }
 
-        Array.ForEach(close.EarlierRequests, place.Consent.RelyOn);
+        place.Consent.RequireEarlier(close.EarlierRequests, waitsInQueue: true);
         return close;
     }
 

@@ -329,14 +329,10 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
     /// <summary>An answer with noise hides a few changed persons, and is bounded by the privacy budget.</summary>
     private void RequireKnownVersion(JobOffer offer, ProjectGrant project, ProjectTable table)
     {
-        var source = placeOf(offer);
-        RowSetSketch.PersonSet[] answered = [];
-        ExactGroup.Enter(() => answered = OwnerBook.Open(source.Book).ProjectTables());
-        if (offer.Terms.Noise is null && table.RequestAfter(project, answered, host.MinRows) is { } request)
+        if (offer.Terms.Noise is null)
         {
-            // Putting the earlier table back, or changing more of it, also ends the wait.
             var written = LastWrite(offer);
-            source.Consent.RequireFurther(request, isOutdated: () => LastWrite(offer) != written);
+            table.RequireApproval(placeOf(offer), project, host.MinRows, isOutdated: () => LastWrite(offer) != written);
         }
     }
 

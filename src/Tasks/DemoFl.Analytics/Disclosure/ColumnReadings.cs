@@ -71,7 +71,7 @@ internal sealed class ColumnReadings
         ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
         {
             request = readings.Pin(pins);
-            readings.RelyOnApprovals(pins);
+            source.Consent.RequireEarlier(readings.ApprovalsOf(pins));
             if (key is not null && readings.IsFirst(pins, key))
             {
                 pins.Add(new ReadingPin(key));
@@ -148,15 +148,15 @@ internal sealed class ColumnReadings
         };
     }
 
-    /// <summary>Notes the approvals without which the job's readings would not be in force.</summary>
-    private void RelyOnApprovals(ReadingPins pins)
+    /// <summary>The IDs of the approvals without which the job's readings would not be in force.</summary>
+    private IEnumerable<string> ApprovalsOf(ReadingPins pins)
     {
         foreach (var (_, reading) in _asked.Where(asked => !Array.Exists(_accepted, asked.Reading.IsSameAs)))
         {
             var inForce = pins.Pins.FindAll(pin => pin.Reading.IsSameAs(reading) && Holds(pin.Request));
             if (inForce is [var first, ..] && inForce.TrueForAll(pin => pin.Request is not ""))
             {
-                _source.Consent.RelyOn(first.Request);
+                yield return first.Request;
             }
         }
     }

@@ -11,6 +11,8 @@ namespace DemoFl.Analytics.Disclosure;
 /// </summary>
 internal sealed class DatasetConsent(OwnerTableSource source)
 {
+    public const string Withdrawn = "its owner has withdrawn an approval that the job needs";
+
     private Gate Gate => source.Gate;
 
     /// <summary>The refusal of a filter that waits for approval.</summary>
@@ -56,10 +58,31 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     /// <summary>Requires a further approval of a job, for a reason that only the owner may know.</summary>
     /// <param name="ask">The ask.</param>
     /// <param name="isOutdated">See <see cref="Section.IsOutdated"/>.</param>
-    public void RequireFurther(Ask ask, Func<bool>? isOutdated = null)
+    /// <param name="repeats">See <see cref="Section.Repeats"/>.</param>
+    public void RequireFurther(Ask ask, Func<bool>? isOutdated = null, string[]? repeats = null)
     {
-        var section = SectionOf(ask) with { IsOutdated = isOutdated };
+        var section = SectionOf(ask) with { IsOutdated = isOutdated, Repeats = repeats ?? [] };
         Require(new Worded(section, $"the job needs a further approval; {ask.HowToApprove}", "its owner has denied the job"));
+    }
+
+    /// <summary>
+    /// Puts findings to the gate again that an earlier job has had approved. This job passes a check only because that one has answered,
+    /// so it needs the same approvals.
+    /// </summary>
+    /// <param name="ids">Their IDs. One that the owner has never approved is skipped.</param>
+    /// <param name="waitsInQueue">Whether a job in a queue waits for a revoked one, even if it does not wait for other requests.</param>
+    /// <param name="isOutdated">See <see cref="Section.IsOutdated"/>.</param>
+    public void RequireEarlier(IEnumerable<string> ids, bool waitsInQueue = false, Func<bool>? isOutdated = null)
+    {
+        bool waits = Gate.Job is { WaitsInRounds: true } || (waitsInQueue && Gate.Job is { Number: > 0 });
+        var asks = ids.Distinct().Select(id => Gate.OnceApproved(source.Place, id)).OfType<Ask>();
+        Require([.. asks.Select(WordsOf)]);
+
+        Worded WordsOf(Ask ask)
+        {
+            var section = new Section(source.Place, ask) { IsAwaited = waits, IsOutdated = isOutdated };
+            return new Worded(section, $"{Withdrawn}; {ask.HowToApprove}", Withdrawn);
+        }
     }
 
     /// <summary>Requires approval of a changed set of sites.</summary>
@@ -113,9 +136,6 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         id == source.Project?.Id ? source.Project.Scope is not null : Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
 
     public bool IsRevoked(string id) => Gate.LastDecision(source.Place, id) is { IsRevoked: true };
-
-    /// <inheritdoc cref="Gate.RelyOn"/>
-    public void RelyOn(string id) => Gate.RelyOn(source.Place, id);
 
     /// <summary>Whether an ID is that of a project which this job is not in, and so says nothing about this job.</summary>
     public bool IsOfOtherProject(string id)

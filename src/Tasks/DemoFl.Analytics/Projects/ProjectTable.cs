@@ -1,7 +1,9 @@
 using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Plans;
 using DemoFl.Consent;
+using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Rounds;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Projects;
@@ -17,6 +19,8 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
 {
     /// <summary>The number of persons in the whole table.</summary>
     public int AllPersons { get; private init; }
+
+    private string Version => $"{Persons.Checksum:x16}";
 
     /// <summary>Reads the table once. Values that do not fit count as missing, so that other columns can still be asked about.</summary>
     /// <exception cref="InvalidDataException">The file is malformed.</exception>
@@ -66,11 +70,39 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
         }
     }
 
-    /// <summary>The request that must be approved before the project gets answers from this version; null if none is needed.</summary>
+    /// <summary>Returns if the project may get answers from this version.</summary>
+    /// <param name="source">The place of the table's log and decisions.</param>
     /// <param name="project">The project.</param>
-    /// <param name="answered">The versions that it or another project has had answers from.</param>
     /// <param name="minRows">The fewest persons who hide each other.</param>
-    public Ask? RequestAfter(ProjectGrant project, RowSetSketch.PersonSet[] answered, int minRows)
+    /// <param name="isOutdated">Whether the file has changed again, which also ends a wait.</param>
+    /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
+    public void RequireApproval(OwnerTableSource source, ProjectGrant project, int minRows, Func<bool> isOutdated)
+    {
+        ProjectUse[] uses = [];
+        ExactGroup.Enter(() => uses = OwnerBook.Open(source.Book).ProjectUses());
+        if (RequestAfter(project, [.. uses.SelectMany(use => use.Tables)], minRows) is not { } request)
+        {
+            source.Consent.RequireEarlier(uses.Where(RestsOnApproval).Select(use => AskIn(use.Id).Id), isOutdated: isOutdated);
+            return;
+        }
+
+        var versions = OwnedProject.RecordOf(source.Place, project.Terms.Name).Versions;
+        source.Consent.RequireFurther(request, isOutdated, repeats: [.. versions.Where(WasAskedIn).Select(id => AskIn(id).Id)]);
+
+        bool WasAskedIn(string version) => Gate.LastDecision(source.Place, AskIn(version).Id)?.Ask.Version == Version;
+
+        // A decision has only the last version of the table that was asked about.
+        bool RestsOnApproval(ProjectUse use)
+        {
+            int position = Array.FindIndex(use.Tables, table => table.Checksum == Persons.Checksum);
+            return position >= 0 && (WasAskedIn(use.Id) || use.Tables[..position].Any(table => Persons.DistanceTo(table) < minRows));
+        }
+    }
+
+    private static Ask AskIn(string project) => new(AskKind.Question, $"question: changed table\nproject: {project}\n", Title: "");
+
+    /// <summary>The request for a version that is close to one that has answered any project; null for any other.</summary>
+    private Ask? RequestAfter(ProjectGrant project, RowSetSketch.PersonSet[] answered, int minRows)
     {
         if (answered.Any(earlier => earlier.Checksum == Persons.Checksum))
         {
@@ -89,10 +121,10 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
                 + "answers from. Comparing old and new answers exposes their values, unless other sites' data has changed too.",
             "Deny until more persons have changed. If the change was a mistake, put the earlier table back."
         );
-        string title = $"The project {project.Terms.Name} on a changed table";
-        return new Ask(AskKind.Question, $"question: changed table\nproject: {project.Id}\n", title)
+        return AskIn(project.Id) with
         {
-            Version = $"{Persons.Checksum:x16}",
+            Title = $"The project {project.Terms.Name} on a changed table",
+            Version = Version,
             Summary = new RequestSummary(finding, $"{Persons.Count:N0} persons", Columns: [])
             {
                 Answers = "The project's analysts, administrators and the other sites get its further results.",

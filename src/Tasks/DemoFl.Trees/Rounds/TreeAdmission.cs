@@ -26,7 +26,16 @@ internal static class TreeAdmission
             log.CheckedGroup = trees.Group;
         }
 
-        if (log.RefusalOf(trees) is not { } refusal || log.Answers.All(earlier => trees.RowsRefusalAfter(earlier) is null))
+        if (log.RefusalOf(trees) is not { } refusal)
+        {
+            // The log may have these rows only because the owner has approved them for earlier trees.
+            var request = RequestOf(trees, task, refusal: "");
+            bool wasApproved = Gate.OnceApproved(source().Place, request.Id)?.Version == request.Version;
+            source().Consent.RequireEarlier(wasApproved ? [request.Id] : [], waitsInQueue: true);
+            return false;
+        }
+
+        if (log.Answers.All(earlier => trees.RowsRefusalAfter(earlier) is null))
         {
             return false;
         }

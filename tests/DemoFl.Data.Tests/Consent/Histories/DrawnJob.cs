@@ -12,6 +12,8 @@ internal sealed record Want(string Kind, string Terms, int Table = 0, int Findin
     public string Name => $"{Kind} {Terms}";
 
     public bool IsOptional => Kind is "figures" or "person";
+
+    public bool IsFinding => Kind is "reading" or "filter" or "sites" or "question" or "cohort" or "guarantee";
 }
 
 /// <summary>An ask of one job, which either waits for the decision or ends without it.</summary>
@@ -24,7 +26,7 @@ internal enum JobForm
     Plan,
     PlanWithFigures,
 
-    /// <summary>Joins unasked, and needs a reading and a filter in its round.</summary>
+    /// <summary>Joins unasked, and needs the approval of two findings in its round.</summary>
     Query,
 }
 
@@ -56,9 +58,10 @@ internal sealed record DrawnJob(uint Number, JobForm Form, int Variant, bool Wai
     }
 
     /// <param name="sites">The set of sites; 0 for the one that the owner knows.</param>
-    public Need[] InRound(int sites)
+    /// <param name="kind">The kind of the finding that all queries share.</param>
+    public Need[] InRound(int sites, string kind)
     {
-        List<Want> wants = Form == JobForm.Query ? [new("reading", "dose"), new("filter", $"{Variant}")] : [];
+        List<Want> wants = Form == JobForm.Query ? [new(kind, "dose"), new("filter", $"{Variant}")] : [];
         if (sites > 0)
         {
             wants.Add(new Want("sites", $"{sites}"));

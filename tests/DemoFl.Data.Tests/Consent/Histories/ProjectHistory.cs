@@ -258,7 +258,13 @@ internal sealed class ProjectHistory : IAsyncDisposable
 
         return Array.Find(Requests, shown => shown.IsPending && IsMeant(shown.Ask));
 
-        bool IsMeant(Ask request) => denial.HasFilter ? request.Kind == AskKind.Filter : request.Terms == _job.Offer.Terms.Plan;
+        bool IsMeant(Ask request) =>
+            request.Kind switch
+            {
+                AskKind.Filter => denial.HasFilter,
+                AskKind.Question => denial.Has(Trait.Table),
+                _ => denial.Traits is [] && request.Terms == _job.Offer.Terms.Plan,
+            };
     }
 
     private async Task ApplyAsync(Step step)
@@ -299,6 +305,12 @@ internal sealed class ProjectHistory : IAsyncDisposable
                 break;
             case Act.Deny:
                 RequestToDeny(step)!.Deny(note: "");
+                break;
+            case Act.Retract:
+                var sections = Requests.SelectMany(shown => shown.Request.Sections);
+                var findings = sections.Where(section => section is { Ask.IsFinding: true, State: RequestState.Approved });
+                findings.ToList().ForEach(finding => finding.Decide(RequestState.Pending));
+                _mayHaveLeftRequest = true;
                 break;
             case Act.Touch or Act.Replace or Act.Undo or Act.Grow:
                 WriteTable();

@@ -98,6 +98,13 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, end, propose, withdraw, ages, approve, ages", "--"),
         ("propose, approve, narrow risk, curves, end", "-"),
         ("propose, approve, narrow columns, amend modest, narrow questions, amend, approve, doses, ages", "-+"),
+        ("propose, approve, ages, touch, doses, accept, resume, retract, training, accept, resume", "+-+-+"),
+        ("propose, approve, ages, touch, doses, accept, resume, training, retract, continue, undo, ages", "+-++-+"),
+        ("propose, approve, ages, touch, amend, approve, doses, accept, resume, retract, amend, approve, training", "+-+-"),
+        ("propose, approve, ages, touch, doses, accept, resume, grow, training, accept, resume, retract, training", "+-+-+-"),
+        ("propose, approve, ages, touch, doses, deny table, amend, approve, doses, accept, resume", "+---"),
+        ("propose cohort, approve, training singling, accept, resume, retract, continue, training singling", "-+--"),
+        ("propose, approve, ages, touch, doses, accept, resume, touch, training, accept, resume, retract, touch, curves", "+-+-+-"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

@@ -94,7 +94,8 @@ internal sealed class ProjectModel(Step proposal)
             Act.Propose or Act.Return when !IsRuledOut && _day <= LastDay => _owner with { Grant = _owner.Grant.Propose(_version) },
             Act.Narrow => _owner with { Narrowed = _owner.Narrowed.Union(step.Traits) },
             Act.Widen => _owner with { Narrowed = _owner.Narrowed.Remove(Trait.Risk) },
-            Act.Accept => _owner with { Accepted = [.. _attempts], Denied = _owner.Denied.RemoveAll(IsAskedAnew) },
+            Act.Accept => _owner with { Accepted = [.. _attempts], Denied = _owner.Denied.RemoveAll(IsAskedAnew), HasRetracted = false },
+            Act.Retract => _owner with { HasRetracted = true },
             Act.Deny when step.Has(Trait.Figures) => _owner,
             Act.Deny => _owner with { Denied = _owner.Denied.Add(_attempts[^1]) },
             _ => _owner,
@@ -273,8 +274,16 @@ internal sealed class ProjectModel(Step proposal)
         bool isKnownCohort = _answers.Any(earlier => earlier.Job.Has(Trait.Singling));
         bool singlesOut = job.Has(Trait.Singling) && (job.Act == Act.Training || (hasWholeCohort && !isKnownCohort));
         bool hasSubgroup = _answers.Any(earlier => earlier.Job.Act == job.Act && earlier.Job.Has(Trait.Subgroup));
+
+        // The first answer from a table needed an approval if a close table had answered before.
+        bool isLaterTable = _answers
+            .TakeWhile(earlier => earlier.Table != answer.Table)
+            .Any(earlier => earlier.Table.IsCloseTo(answer.Table));
+        bool isTrainingFilter = job.Act == Act.Training && job.Has(Trait.Singling);
         (bool Holds, string Words)[] needs =
         [
+            (_owner.HasRetracted && isLaterTable, "a changed table again since her revocation"),
+            (_owner.HasRetracted && isTrainingFilter, "a filter again since her revocation"),
             (!isAccepted && job.Act == Act.Curves && IsNarrowed(Trait.Risk), "a medium risk"),
             (!isAccepted && singlesOut, "a filter that leaves out one person"),
             (!isAccepted && job.Has(Trait.Nearby) && hasSubgroup, "a filter that differs from an earlier one in a few persons"),
@@ -310,6 +319,9 @@ internal sealed class ProjectModel(Step proposal)
     )
     {
         public static readonly Decisions None = new(GrantModel.None, Narrowed: [], Accepted: [], Denied: []);
+
+        /// <summary>Whether she has revoked her approvals of findings, and has accepted nothing since.</summary>
+        public bool HasRetracted { get; init; }
     }
 
     private sealed record Backup(Decisions Owner, int Attempts, int Answers, HashSet<string?> Questions);

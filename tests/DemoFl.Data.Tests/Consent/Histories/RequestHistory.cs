@@ -23,6 +23,8 @@ internal sealed class RequestHistory : IDisposable
         Standing.Pending,
     ];
 
+    private static readonly string[] Findings = ["reading", "question", "cohort", "guarantee"];
+
     private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
     private readonly RequestModel _model = new();
     private readonly List<string> _steps = [];
@@ -37,6 +39,7 @@ internal sealed class RequestHistory : IDisposable
 
     private readonly Random _random;
     private readonly Desk _desk;
+    private readonly string _finding;
     private NodeRequests _node;
 
     /// <summary>The request that the owner has last decided on, whose number she may use again.</summary>
@@ -50,6 +53,7 @@ internal sealed class RequestHistory : IDisposable
     private RequestHistory(int seed)
     {
         _random = new Random(seed);
+        _finding = Findings[seed % Findings.Length];
         _desk = new Desk(_folder.Path);
         _node = StartNode();
     }
@@ -216,7 +220,7 @@ internal sealed class RequestHistory : IDisposable
         var verdict = Join(job, gate, atJoin);
         if (verdict.Blocking is null)
         {
-            var inRound = job.InRound(_sites);
+            var inRound = job.InRound(_sites, _finding);
             verdict = gate.DecideInRound(SectionsOf(job, inRound));
             Compare(verdict, inRound, _model.Ask(job, inRound));
         }
@@ -378,6 +382,10 @@ internal sealed class RequestHistory : IDisposable
             string[] pending = _model.PendingOf(job);
             bool isWhole = pending is [] || requests.Any(request => !pending.Except(NamesOf(request)).Any());
             Require(isWhole, $"job {job.Number} has more than one pending request");
+
+            bool isStopped = _node.Used.Revoked(new AskingJob(job.Run, job.Number)).Any();
+            Require(isStopped || !_model.HasLostApproval(job), $"job {job.Number} goes on after the revocation of a finding");
+            Require(!isStopped || _model.HasLostApproval(job), $"job {job.Number} is stopped although its findings are approved");
         }
 
         foreach (var (job, verdict) in _waits.Where(wait => OutcomeOf(wait.Value) == Outcome.Asks))

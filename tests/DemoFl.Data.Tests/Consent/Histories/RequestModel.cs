@@ -26,6 +26,10 @@ internal sealed class RequestModel
     /// <summary>The sections of each job's present request.</summary>
     private readonly Dictionary<DrawnJob, List<Need>> _requests = [];
 
+    /// <summary>The names of the findings whose approval each job has used, and of those whose approval the owner has taken back.</summary>
+    private readonly HashSet<(DrawnJob Job, string Finding)> _used = [];
+    private readonly HashSet<string> _revoked = [];
+
     /// <summary>Everything that the owner must find in her list.</summary>
     public IEnumerable<Filing> Filings => _filings.Values;
 
@@ -40,8 +44,11 @@ internal sealed class RequestModel
     /// <summary>The names of the undecided asks that a job has put to the owner.</summary>
     public string[] PendingOf(DrawnJob job) => [.. RequestOf(job).Where(IsPending).Select(need => need.Want.Name)];
 
+    public bool HasLostApproval(DrawnJob job) => _revoked.Any(finding => _used.Contains((job, finding)));
+
     public Outcome Ask(DrawnJob job, params Need[] needs)
     {
+        _used.UnionWith(needs.Where(need => need.Want.IsFinding && IsGranted(need.Want)).Select(need => (job, need.Want.Name)));
         var open = Array.FindAll(needs, need => !IsGranted(need.Want));
         if (open is [])
         {
@@ -81,7 +88,19 @@ internal sealed class RequestModel
         }
     }
 
-    public void Set(Want want, Standing decision) => _filings[want.Name] = new Filing(want, decision, WasDenied: false);
+    public void Set(Want want, Standing decision)
+    {
+        if (decision == Standing.Approved)
+        {
+            _revoked.Remove(want.Name);
+        }
+        else if (Has(want, Standing.Approved))
+        {
+            _revoked.Add(want.Name);
+        }
+
+        _filings[want.Name] = new Filing(want, decision, WasDenied: false);
+    }
 
     /// <summary>Follows the node's hearing that these jobs have ended.</summary>
     public void Close(HashSet<DrawnJob> ended)

@@ -35,10 +35,13 @@ internal enum Act
     /// <summary>The last proposal is still open for other owners, and is announced again.</summary>
     Remind,
 
-    // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, with Subgroup of its filter, and
-    // with Figures of that section alone.
+    // The owner's decisions about the requests for which jobs wait. A denial is of the last job's plan, with Subgroup of its filter, with
+    // Table of the changed table, and with Figures of that section alone.
     Accept,
     Deny,
+
+    /// <summary>The owner revokes her approval of every finding.</summary>
+    Retract,
 
     // The owner's policy refuses projects, or those as long as this one, and the node restarts.
     Forbid,
@@ -113,6 +116,9 @@ internal enum Trait
 
     /// <summary>The training or the functions are in no project, and so need an approval of their own.</summary>
     Alone,
+
+    /// <summary>Of a denial.</summary>
+    Table,
 
     /// <summary>The job is in the previous version, as a retry is. Resume takes the last job before the proposal.</summary>
     Old,
@@ -189,7 +195,7 @@ internal sealed record Step(Act Act, params Trait[] Traits)
         Step anyDecision = random.GetItems<Step>([new(Act.Accept), new(Act.Deny), new(Act.Deny, Trait.Figures), new(Act.Withdraw)], 1)[0];
         var job = DrawJob(random);
         var retry = job with { Traits = [.. job.Traits, Trait.Old, .. Maybe(random, 50, [Trait.Colleague])] };
-        return random.Next(140) switch
+        return random.Next(144) switch
         {
             < 50 => [job],
             < 58 => [onward],
@@ -213,6 +219,7 @@ internal sealed record Step(Act Act, params Trait[] Traits)
             < 129 => [retry],
             < 133 => [new(Act.Return), job, new(Act.Approve), retry],
             < 136 => [new(Act.End), .. Parse("return, approve"), retry],
+            < 140 => [.. Parse("touch, training, accept, resume, retract"), onward, job, .. Parse("accept, resume")],
             _ => [.. Parse("narrow risk, curves, deny"), .. amend, .. Parse("widen, approve, curves")],
         };
     }

@@ -33,6 +33,28 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
+    public async Task Trees_OnRowsWhoseApprovalIsRevoked_WaitAgain()
+    {
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, allowsTrees: true);
+        await sites.TrainAsync("died", "task=trees");
+        sites.Write("north", sites.RowsAt("north")[1..]);
+        sites.AcceptsFindings = true;
+        await sites.TrainAsync("stay", "task=trees");
+        sites.AcceptsFindings = false;
+        var finding = FindingAt(sites.Service, "north");
+        Assert.Equal("trees on nearly the same rows as an earlier answer", finding.Ask.Title);
+
+        Assert.True(finding.Decide(RequestState.Pending));
+
+        uint later = await sites.SubmitAsync("stay", "task=trees");
+        await Polling.UntilAsync(() => JobRequestsOf(sites.Service).Length == sites.Service.Sites.Length);
+        Array.ForEach(JobRequestsOf(sites.Service), request => request.Approve());
+        await sites.Service.UntilWaitingAsync(later, "the owners' decisions; north (it waits for its owner's approval");
+        Assert.Equal(finding.Ask.Id, Assert.Single(sites.Service.Pending).Approve()!.Ask.Id);
+        await sites.Service.ResultAsync(later);
+    }
+
+    [Fact]
     public async Task Rows_ReorderedOrManyMoreOrForAnotherTarget_AskNothing()
     {
         await using var sites = await DiagnosisOwners.StartAsync(seed: 1);
@@ -182,8 +204,10 @@ public sealed class TrainingFindingTests
         }
 
         Array.ForEach(JobRequestsOf(service), request => request.Approve());
-        await service.FailureAsync(later, Revoked);
-        Assert.Equal(0, (int)(await service.EndOfAsync(later)).RoundsCommitted);
+        await service.UntilWaitingAsync(later, "the owners' decisions; north (it waits for its owner's approval");
+        Assert.Equal(0, (int)(await service.Client.ShowAsync(later)).RoundsCommitted);
+        Assert.Equal(AskKind.Question, Assert.Single(service.Pending).Approve()!.Ask.Kind);
+        await service.ResultAsync(later);
     }
 
     [Fact]

@@ -94,6 +94,6 @@ internal sealed class GroupHistory(int k, bool ownersAgree, Tally tally)
 
         public string? AskToContinue(ValueList<NodeId> sites) => history.Ask(sites);
 
-        public void RelyOnApproval(ValueList<NodeId> sites) { }
+        public string? AskAgain(ValueList<NodeId> sites) => null;
     }
 }

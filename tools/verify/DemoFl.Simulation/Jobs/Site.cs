@@ -61,7 +61,7 @@ internal sealed class Site(string name, NodeId id, bool demandsFixedParties)
 
         public string? AskToContinue(ValueList<NodeId> sites) => null;
 
-        public void RelyOnApproval(ValueList<NodeId> sites) { }
+        public string? AskAgain(ValueList<NodeId> sites) => null;
 
         public string? Ask(ValueList<NodeId> sites, ValueList<NodeId> exposed)
         {

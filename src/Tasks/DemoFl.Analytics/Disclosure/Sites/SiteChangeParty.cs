@@ -29,7 +29,7 @@ internal sealed class SiteChangeParty(OwnerTableSource source, QueryLog log, Sit
     {
         if (source.KeepsBook && log.Book.AdoptedGroup == _group)
         {
-            source.Consent.RelyOn(SiteRequests.AdoptionId(_group));
+            source.Consent.RequireEarlier([SiteRequests.AdoptionId(_group)]);
         }
 
         switch (Change.Stage)

@@ -34,11 +34,12 @@ internal sealed class SiteRequests(OwnerTableSource source)
     /// <summary>Whether the owner has approved training with these parties, or their adoption.</summary>
     public bool AreApproved(string[] parties) => Array.Exists(IdsOf(parties), source.Consent.IsApproved);
 
-    /// <summary>Notes that the job relies on that approval, or on one that the owner has revoked.</summary>
-    public void RelyOnApproval(string[] parties)
+    /// <summary>Requires that approval if the owner has ever given it, because earlier answers of these parties rest on it.</summary>
+    /// <exception cref="NoAnswerException">She has revoked it.</exception>
+    public void RequireEarlier(string[] parties, bool waitsInQueue)
     {
         string[] ids = IdsOf(parties);
-        Array.ForEach(Array.Find(ids, source.Consent.IsApproved) is { } approved ? [approved] : ids, source.Consent.RelyOn);
+        source.Consent.RequireEarlier(Array.Find(ids, source.Consent.IsApproved) is { } approved ? [approved] : ids, waitsInQueue);
     }
 
     /// <summary>Requires approval of training or of an evaluation with a changed set of parties.</summary>
