@@ -194,7 +194,7 @@ internal sealed class Node(
         catch (Exception e) when (e is InvalidDataException or IOException or FormatException or UnauthorizedAccessException or ArgumentException)
         {
             string? misfit = e is FormatException ? Learning.Datasets.ReasonOf(e, isPrivate: unread.Job.Noise is not null) : null;
-            var holdup = misfit is null ? Holdup.Unreadable : Holdup.Unreadable with { Told = misfit };
+            var holdup = misfit is null ? Holdup.OfRecords(e) ?? Holdup.Unreadable : Holdup.Unreadable with { Told = misfit };
             throw new NodeRefusedException($"{options.Name} does not take part: {e.Message}", e) { Holdup = holdup };
         }
     }

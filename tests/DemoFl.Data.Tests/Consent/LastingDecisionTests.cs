@@ -84,6 +84,22 @@ public sealed class LastingDecisionTests
         await service.FailureAsync(await service.SubmitAsync(Ages), "ended");
     }
 
+    [Theory]
+    [InlineData("*.project")]
+    [InlineData("other.json")]
+    public async Task Decision_Damaged_IsNamedToTheAnalystInPlaceOfTheTable(string pattern)
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ApproveAsync();
+        await service.EndOfAsync(1);
+        string folder = service.Folder["north.csv.book.requests"];
+        File.Copy(Directory.GetFiles(folder, "*.json")[0], Path.Combine(folder, "other.json"));
+        string file = Assert.Single(Directory.GetFiles(folder, pattern));
+        await File.WriteAllTextAsync(file, "{");
+
+        await service.UntilWaitingAsync(await service.SubmitAsync(Ages), "north (refused: it cannot read one of its owner's decisions");
+    }
+
     [Fact]
     public async Task Question_RefusedByHerLimit_IsListedForHerAlone()
     {

@@ -33,6 +33,10 @@ internal sealed record JobRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Functions { get; init; }
 
+    /// <summary>A line for each earlier denial that may stop the job, as of the request; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Denials { get; init; }
+
     /// <inheritdoc cref="Ask.Guarantee"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Guarantee { get; init; }

@@ -150,9 +150,10 @@ internal sealed partial class DecisionStore(ConsentPlace place)
     }
 
     private static InvalidDataException Damaged(string path, Exception cause) =>
-        new($"{path} is damaged; delete it, and the analyst can ask again.", cause);
+        UnreadableDecision.Marked(new InvalidDataException($"{path} is damaged; delete it, and the analyst can ask again.", cause));
 
-    private static InvalidDataException Newer(string path) => new($"{path} has a newer format than this program reads. Upgrade DemoFl.");
+    private static InvalidDataException Newer(string path) =>
+        UnreadableDecision.Marked(new InvalidDataException($"{path} has a newer format than this program reads. Upgrade DemoFl."));
 
     private static byte[]? ReadFile(string path)
     {
@@ -163,6 +164,11 @@ internal sealed partial class DecisionStore(ConsentPlace place)
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             return null;
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            UnreadableDecision.Marked(e);
+            throw;
         }
     }
 

@@ -83,7 +83,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         RecordException => new(DeclineCause.Unrecorded, $"{what} failed: {DropReasons.Unrecorded}"),
         WireFormatException => new(DeclineCause.Failed, $"{what} failed: {e.Message}"),
         TrainerException { Told: DeclineCause.TooSlow or DeclineCause.TrainerUnreachable } trainer => DropReasons.Of(trainer.Told),
-        _ when SharedLogs.IsLoss(e) => new(DeclineCause.Refused, DropReasons.LogLost),
+        _ when Standby.Holdup.OfRecords(e) is { } holdup => new(DeclineCause.Refused, holdup.Told),
         _ when Datasets.ReasonOf(e, isPrivate) is { } reason => new(DeclineCause.Refused, reason),
         _ when isPrivate => new(DeclineCause.Failed, DropReasons.Withheld),
         _ when MemoryLimit.Caused(e) => new(DeclineCause.Failed, $"{what} failed: {DropReasons.OutOfMemory}"),

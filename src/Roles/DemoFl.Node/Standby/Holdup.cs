@@ -1,3 +1,5 @@
+using DemoFl.Consent;
+using DemoFl.Storage;
 using DemoFl.V1;
 
 namespace DemoFl.Node.Standby;
@@ -50,6 +52,17 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
 
     /// <summary>Polled until it is true; the node then looks at the job again.</summary>
     public Func<bool>? IsLifted { get; init; }
+
+    /// <summary>The holdup for a failure of the owner's records, which depends on no row; null for any other failure.</summary>
+    public static Holdup? OfRecords(Exception failure)
+    {
+        if (SharedLogs.IsLoss(failure))
+        {
+            return new Holdup(Learning.DropReasons.LogLost) { MayPass = true };
+        }
+
+        return UnreadableDecision.Caused(failure) ? new Holdup(UnreadableDecision.Reason) { MayPass = true } : null;
+    }
 
     /// <param name="node">The node's name.</param>
     /// <param name="reason">The reason for the owner, without a full stop.</param>

@@ -116,7 +116,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
 
     private static NodeRefusedException Unreadable(NodeOptions node, Exception cause)
     {
-        var holdup = SharedLogs.IsLoss(cause) ? Holdup.Unreadable with { Told = DropReasons.LogLost } : Holdup.Unreadable;
+        var holdup = Holdup.OfRecords(cause) ?? Holdup.Unreadable;
         return holdup.ToException(node.Name, cause.Message.TrimEnd('.'));
     }
 

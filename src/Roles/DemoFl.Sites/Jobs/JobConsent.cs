@@ -30,8 +30,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     private readonly NodeRequests _requests = new(host.Owner.State, name, request => host.Owner.Notifier?.Announce(request));
     private Review? _review;
 
-    /// <summary>The run of the first queued job that the party has trained or evaluated for; null before that.</summary>
-    private volatile string? _firstTraining;
+    private readonly StandingGrants _standing = new(host);
 
     public PartyProjects Projects => projects;
 
@@ -107,6 +106,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <param name="view">The party's view of the job's dataset, with its plan.</param>
     /// <param name="code">Its training code, or null.</param>
     /// <param name="lastWrite">The time at which the dataset last changed.</param>
+    /// <param name="dataset">Opens the decisions on its dataset; null if the node keeps none.</param>
     /// <param name="ofRows">Gives the section about the job's rows, or null. It is told whether the job has a request anyway.</param>
     /// <exception cref="NodeRefusedException">The job is refused or denied, or waits for the owner.</exception>
     /// <exception cref="UnreadTableException">The plan must first be evaluated on the table.</exception>
@@ -115,6 +115,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         PartyDataset view,
         TrainingTerms? code,
         Func<DateTime?> lastWrite,
+        Func<ConsentPlace>? dataset = null,
         Func<bool, Section?>? ofRows = null
     )
     {
@@ -127,7 +128,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         if (view.Plan is not { NeedsApproval: true } offer)
         {
             var ofCode = code is null ? null : new JobCodeAsk(code.Store, code.Code, code.Request);
-            RequireJob(job, NeedsApproval(job) ? new Section(Jobs, AskOf(job)) : null, ofCode, ofRows);
+            RequireJob(job, _standing.Cover(job) ? null : new Section(Jobs, AskOf(job, dataset)), ofCode, ofRows);
             return;
         }
 
@@ -157,7 +158,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            var holdup = new Holdup("it cannot store the request for approval") { MayPass = true };
+            var holdup = Holdup.OfRecords(e) ?? new Holdup("it cannot store the request for approval") { MayPass = true };
             throw holdup.ToException(name, Refusals.Line(e).TrimEnd('.'));
         }
     }
@@ -202,15 +203,12 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     /// <exception cref="NoAnswerException">The approval is withdrawn.</exception>
     public void RequireStillApproved(JobOffer job, PartyDataset view)
     {
-        if (NeedsApproval(job) && view.Plan is not { NeedsApproval: true } && GrantOf(job) is null)
+        if (view.Plan is not { NeedsApproval: true } && !IsGranted(job))
         {
             throw new NoAnswerException(DenialNote.AddTo("its owner has withdrawn the job's approval", NoteOf(job)));
         }
 
-        if (job is { Declaration.IsAllowedByDefault: true, Brief.Number: > 0 })
-        {
-            _firstTraining ??= $"{job.Run}";
-        }
+        _standing.Use(job);
     }
 
     /// <summary>Returns unless the owner has denied or revoked a finding on whose approval the job relies.</summary>
@@ -231,7 +229,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     }
 
     /// <summary>Whether a job without a plan is approved, or needs no approval.</summary>
-    public bool Allows(JobOffer job) => projects.Allows(job) && (!NeedsApproval(job) || GrantOf(job) is not null);
+    public bool Allows(JobOffer job) => projects.Allows(job) && IsGranted(job);
 
     /// <summary>The owner's grant for this announcement of a job, or null.</summary>
     public Grant? GrantOf(JobOffer job) => Gate.Silent.GrantOf(Jobs, JobRequests.IdOf(job, ServiceOf(job)));
@@ -261,46 +259,26 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
         }
     }
 
+    private bool IsGranted(JobOffer job) => _standing.Cover(job) || GrantOf(job) is not null;
+
     private DataService? ServiceOf(JobOffer job) => host.Data.ServiceNamed(job.Dataset);
 
-    private Ask AskOf(JobOffer job)
+    private Ask AskOf(JobOffer job, Func<ConsentPlace>? dataset)
     {
         bool acceptsAudited = host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited;
         var request = ServiceReview.AddTo(JobRequests.Of(job, ServiceOf(job), acceptsAudited), ServiceOf(job));
         var summary = request.Summary! with { Also = JobRequests.MissingLimits(job, host.Owner.Policy) };
-        return Ask.OfJob(request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() });
+        request = request with { Summary = summary, Guarantee = new OwnerGuarantee(host, name, job).OfJob() };
+        try
+        {
+            return Ask.OfJob(dataset is null ? request : EarlierDenials.AddTo(request, dataset(), job.Terms.Filter));
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            // The job meets the same fault when it uses the dataset, and reports it.
+            return Ask.OfJob(request);
+        }
     }
-
-    private bool NeedsApproval(JobOffer job)
-    {
-        // A data service cannot be compared with its state at an earlier answer. Site functions have a request of their own.
-        bool trainsWithCode = job.Terms.CodeSha256 is not "" && !job.Declaration.CallsFunctions();
-        if (trainsWithCode && ServiceOf(job) is { } service && (service.AsksForEachJob || job.Project is ""))
-        {
-            return true;
-        }
-
-        if (job.Project is not "")
-        {
-            return false;
-        }
-
-        bool isAllowed = host.Owner.Subjects.Union(host.Allowed).Contains(job.Declaration.Task);
-
-        // Allowing training by name only lifts the refusal after a job with an epsilon.
-        bool lacksStandingGrant = job.Declaration.TrainsWeights || !isAllowed;
-        if (job.Declaration.IsAllowedByDefault && (host.AsksBeforeTraining || IsFurtherTraining(job)) && lacksStandingGrant)
-        {
-            return true;
-        }
-
-        bool asksFreely = isAllowed && (!host.KeepsBook || host.Owner.LevelOf(job.Dataset) == ProtectionLevel.Audited);
-        return host.RequiresApproval || (job.Declaration.NeedsApproval && !asksFreely);
-    }
-
-    /// <summary>Starting a node that does not stay is consent to one job, but others get their turn while that one is set aside.</summary>
-    private bool IsFurtherTraining(JobOffer job) =>
-        host is { KeepsBook: true, TrainsUnasked: false } && _firstTraining is { } first && first != $"{job.Run}";
 
     private string HowToReview(Verdict verdict) => $"review it with {new RequestNumbers(host.Owner.State).CommandFor(verdict.Request!)}";
 
@@ -385,7 +363,7 @@ internal sealed class JobConsent(SiteSettings host, string name, PartyProjects p
     {
         var holdup = cause switch
         {
-            _ when SharedLogs.IsLoss(cause) => Holdup.DiskFault with { Told = DropReasons.LogLost },
+            _ when Holdup.OfRecords(cause) is { } ofRecords => ofRecords,
             IOException or UnauthorizedAccessException => Holdup.DiskFault,
             _ => Waiting with { MayPass = true },
         };

@@ -220,7 +220,8 @@ internal sealed class PartyJobs(SiteSettings host, DatasetCatalog datasets, int 
         var dataset = DatasetOf(offer);
         var training = code as CodeRun;
         var review = Rows.Of(offer);
-        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, OfRows);
+        Func<ConsentPlace>? place = host.KeepsBook ? () => Places.Of(offer).Place : null;
+        Consent.Require(offer, CreateView(dataset, offer), training?.Terms, dataset.LastWrite, place, OfRows);
         if (offer.Terms.HasWeights && dataset is LocalDataset { IsTable: true })
         {
             review?.RequireRead();

@@ -101,12 +101,7 @@ internal sealed class RowReviews(SiteSettings host, DatasetCatalog datasets, int
 
     private Node.NodeRefusedException Unreadable(Exception cause)
     {
-        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
-        if (SharedLogs.IsLoss(cause))
-        {
-            holdup = holdup with { Told = DropReasons.LogLost };
-        }
-
+        var holdup = Holdup.OfRecords(cause) ?? (FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable);
         return holdup.ToException(host.NameOf(party), Refusals.Line(cause).TrimEnd('.'));
     }
 

@@ -395,7 +395,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
 
     private NodeRefusedException Unreadable(Exception cause)
     {
-        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
+        var holdup = Holdup.OfRecords(cause) ?? (FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable);
         return holdup.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
     }
 

@@ -15,6 +15,10 @@ internal sealed class DatasetConsent(OwnerTableSource source)
 
     private Gate Gate => source.Gate;
 
+    /// <summary>The ask for a filter of training or trees, without its rating.</summary>
+    public static Ask FilterAsk(string filter) =>
+        new(AskKind.Filter, $"where: {filter}\n", $"Training or trees on the rows where {filter}");
+
     /// <summary>The refusal of a filter that waits for approval.</summary>
     public static string Unapproved(RowFilter filter) =>
         $"at level strict a filter needs approval, and must not single out rows; {AskOf(filter).HowToApprove}";
@@ -169,8 +173,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         return section.IsAwaited && !objection.IsDenial ? throw new NoAnswerException(refusal) { Waits = true } : refusal;
     }
 
-    private static Ask AskOf(RowFilter filter) =>
-        new(AskKind.Filter, $"where: {filter.Text}\n", $"Training or trees on the rows where {filter.Text}");
+    private static Ask AskOf(RowFilter filter) => FilterAsk(filter.Text);
 
     /// <summary>A filter is rated on today's rows, and counts as a question, because whether it passes depends on them.</summary>
     private static Ask InProject(ProjectGrant project, Ask filter)

@@ -279,6 +279,31 @@ public sealed class TrainingFindingTests
         await service.FailureAsync(job, "Its owner has denied that");
     }
 
+    [Theory]
+    [InlineData("where=lab <= 20", "You have denied its filter")]
+    [InlineData("on-party-lost=continue", "An earlier denial may stop it")]
+    public async Task Request_AnEarlierDenialStillStopsTheJob_SaysSoWithItsId(string key, string words)
+    {
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
+        var service = sites.Service;
+        uint first = await sites.SubmitAsync("died", "solver=sgd", "rounds=1", key);
+        await ApproveJobAsync(service, owners: 4);
+        var denied = service.RequestsAt("north").Single(request => request.IsPending).Deny("")!;
+        await sites.JobCommandAsync("stop", $"{first}");
+        await service.EndOfAsync(first);
+
+        await sites.SubmitAsync("died", "solver=sgd", "rounds=2", key);
+
+        await Polling.UntilAsync(() => JobRequestsOf(service).Length == 4);
+        var text = TextAt("north");
+        Assert.StartsWith(words, text.LineOf("Also").Text, StringComparison.Ordinal);
+        Assert.Contains(text.Details.SelectMany(part => part.Lines), line => line.Contains(denied.Ask.Id, StringComparison.Ordinal));
+        Assert.DoesNotContain(words, TextAt("east").LineOf("Also").Text, StringComparison.Ordinal);
+
+        RequestText TextAt(string site) =>
+            RepeatedRequest.WithWhole(service.RequestsAt(site).Single(request => request is { IsPending: true, Ask.Kind: AskKind.Job }));
+    }
+
     [Fact]
     public async Task Outlier_InAnInput_WaitsForThatOwner()
     {

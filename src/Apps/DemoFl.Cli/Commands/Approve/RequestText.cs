@@ -116,6 +116,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
 
     private static List<RequestSection> SectionsOf(JobRequest job) =>
         [
+            new("Your denials, which stop the job if it needs the same, until you revoke them", job.Denials ?? []),
             new("The functions and their arguments", job.Functions ?? []),
             new("What the job reveals", job.Reveals),
             new(
