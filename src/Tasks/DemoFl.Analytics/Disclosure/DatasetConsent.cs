@@ -84,7 +84,12 @@ internal sealed class DatasetConsent(OwnerTableSource source)
 
         Worded WordsOf(Ask ask)
         {
-            var section = new Section(source.Place, ask) { IsAwaited = waits, IsOutdated = isOutdated };
+            var section = new Section(source.Place, ask)
+            {
+                IsAwaited = waits,
+                IsOutdated = isOutdated,
+                Cause = ", which she has revoked",
+            };
             return new Worded(section, $"{Withdrawn}; {ask.HowToApprove}", Withdrawn);
         }
     }

@@ -3,6 +3,7 @@ using DemoFl.Cli.Commands;
 using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Sites.Tests.Projects;
 
 namespace DemoFl.Sites.Tests.Training;
 
@@ -11,6 +12,8 @@ namespace DemoFl.Sites.Tests.Training;
 public sealed class TrainingFindingTests
 {
     private const string Revoked = "its owner has withdrawn an approval that the job needs; its owner can approve it with `demofl approve";
+
+    private const string WaitsAgain = "north (it waits for its owner's approval, which she has revoked";
 
     [Theory]
     [InlineData("solver=lbfgs")]
@@ -33,25 +36,28 @@ public sealed class TrainingFindingTests
     }
 
     [Fact]
-    public async Task Trees_OnRowsWhoseApprovalIsRevoked_WaitAgain()
+    public async Task Trees_OnRowsCloseToAQueryWhoseApprovalIsRevoked_WaitAgain()
     {
-        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, allowsTrees: true);
-        await sites.TrainAsync("died", "task=trees");
-        sites.Write("north", sites.RowsAt("north")[1..]);
-        sites.AcceptsFindings = true;
-        await sites.TrainAsync("stay", "task=trees");
-        sites.AcceptsFindings = false;
-        var finding = FindingAt(sites.Service, "north");
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["regression", "trees"] });
+        string[] keys = ["project=none", $"schema={service.Folder["schema.json"]}", "sites=east,north,south"];
+        string[] trees = [.. keys, "task=trees", "rounds=1"];
+        await service.AskAsync([.. keys, "task=regression", "columns=dose"]);
+        service.CorrectOnePatient();
+        var first = service.EndOfAsync(await service.SubmitAsync(trees));
+        await Polling.UntilAsync(() => ApproveAll(service.Pending) && first.IsCompleted);
+        var finding = FindingAt(service, "north");
         Assert.Equal("trees on nearly the same rows as an earlier answer", finding.Ask.Title);
 
         Assert.True(finding.Decide(RequestState.Pending));
 
-        uint later = await sites.SubmitAsync("stay", "task=trees");
-        await Polling.UntilAsync(() => JobRequestsOf(sites.Service).Length == sites.Service.Sites.Length);
-        Array.ForEach(JobRequestsOf(sites.Service), request => request.Approve());
-        await sites.Service.UntilWaitingAsync(later, "the owners' decisions; north (it waits for its owner's approval");
-        Assert.Equal(finding.Ask.Id, Assert.Single(sites.Service.Pending).Approve()!.Ask.Id);
-        await sites.Service.ResultAsync(later);
+        uint later = await service.SubmitAsync(trees);
+        var waiting = service.UntilWaitingAsync(later, WaitsAgain);
+        await Polling.UntilAsync(() => ApproveAll(JobRequestsOf(service)) && waiting.IsCompleted);
+        await waiting;
+        Assert.Equal(finding.Ask.Id, Assert.Single(service.Pending).Approve()!.Ask.Id);
+        await service.ResultAsync(later);
+
+        static bool ApproveAll(ShownRequest[] requests) => Array.TrueForAll(requests, request => request.Approve() is not null);
     }
 
     [Fact]
@@ -204,7 +210,7 @@ public sealed class TrainingFindingTests
         }
 
         Array.ForEach(JobRequestsOf(service), request => request.Approve());
-        await service.UntilWaitingAsync(later, "the owners' decisions; north (it waits for its owner's approval");
+        await service.UntilWaitingAsync(later, WaitsAgain);
         Assert.Equal(0, (int)(await service.Client.ShowAsync(later)).RoundsCommitted);
         Assert.Equal(AskKind.Question, Assert.Single(service.Pending).Approve()!.Ask.Kind);
         await service.ResultAsync(later);
