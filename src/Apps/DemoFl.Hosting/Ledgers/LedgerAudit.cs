@@ -9,6 +9,9 @@ internal sealed class LedgerAudit(string folder)
     private (LedgerModel Model, long Block, float[] Values)? _file;
     private UnfinishedLedger? _unfinished;
 
+    /// <summary>The run folder's full path.</summary>
+    public string Folder => Path.GetFullPath(folder);
+
     public string BlocksFolder => Path.Combine(folder, LedgerRun.FolderName);
 
     /// <summary>The state after the last valid block; null if the terms are invalid.</summary>
@@ -107,7 +110,7 @@ internal sealed class LedgerAudit(string folder)
     }
 
     /// <summary>Reads the tip and the model file; returns their problem, or null.</summary>
-    public string? ReadFiles(LedgerTerms terms)
+    private string? ReadFiles(LedgerTerms terms)
     {
         try
         {

@@ -45,20 +45,23 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     public void Impute_ManyStudies_HasNoBiasAndTheStatedCoverage(string name)
     {
         var scenario = ImputationScenarios.All[name];
-        var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
 
-        TaskResult[] results = [.. seeds.Select(seed => Run(scenario, imputations: 5, seed, rows: 1_000))];
+        var results = RunMany(scenario);
 
+        output.WriteLine($"{name}: {results.Length} of {Cohorts.Draws} studies are answered");
         List<string> failures = [];
         foreach (var (term, truth) in scenario.Truth)
         {
             var estimates = Array.ConvertAll(results, result => EstimateOf(result, term));
             var (mean, deviation) = estimates.Select(estimate => estimate.Value).MeanStandardDeviation();
             double error = deviation / Math.Sqrt(results.Length);
-            double coverage = estimates.Average(estimate => estimate.Low <= truth && truth <= estimate.High ? 1.0 : 0);
+            double coverage = CoverageOf(results, term, truth);
             string line = $"{name}, {term}: {mean:0.000} for {truth}, simulation error {error:0.0000}, coverage {coverage:0.000}";
             output.WriteLine(line);
-            failures.AddRange(Math.Abs(mean - truth) <= 3 * error && coverage is >= 0.92 and <= 0.98 ? [] : [line]);
+            if (Math.Abs(mean - truth) > 3 * error || coverage < 0.92 || coverage > GreatestCoverageOf(scenario, term, truth))
+            {
+                failures.Add(line);
+            }
         }
 
         Assert.Empty(failures);
@@ -127,6 +130,23 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
         var scenario = ImputationScenarios.All["linear, with a skewed outcome"] with { Formula = "y ~ b * z" };
 
         Assert.Contains("transform the outcome", RefusalOf(scenario, rows: 1_500), StringComparison.Ordinal);
+    }
+
+    /// <summary>An imputation would explain the wider arm's residuals by x, and so invent an interaction.</summary>
+    [Fact]
+    public void Impute_ArmsOfUnequalSpread_RefusesOnlyTheirInteraction()
+    {
+        var scenario = new ImputationScenario("y ~ x * b", [], chance =>
+        {
+            double x = chance.Normal();
+            double b = chance.Risk(0.5);
+            return [new(chance.Lost(x, signal: 0), 0, chance.Normal(x, 1 + b)) { B = b }];
+        });
+
+        var additive = EstimateOf(Run(scenario with { Formula = "y ~ x + b" }, imputations: 3, seed: 1, rows: 3_000), "x");
+
+        Assert.Contains("differ in their spread", RefusalOf(scenario, rows: 3_000), StringComparison.Ordinal);
+        Assert.InRange(additive.Value, 1 - (3 * additive.Error), 1 + (3 * additive.Error));
     }
 
     [Fact]
@@ -256,6 +276,33 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     {
         var replay = StudyEngine.Run(scenario.QuestionOf(imputations), scenario.SitesOf(seed, rows));
         return replay.Result ?? throw new InvalidOperationException($"Seed {seed} is refused: {replay.Refusal}");
+    }
+
+    /// <summary>The results of the studies that are not refused.</summary>
+    private static TaskResult[] RunMany(ImputationScenario scenario)
+    {
+        var seeds = Enumerable.Range(TestSeeds.First, Cohorts.Draws!.Value).AsParallel().AsOrdered();
+        var question = scenario.QuestionOf(imputations: 5);
+        var results = seeds.Select(seed => StudyEngine.Run(question, scenario.SitesOf(seed, scenario.Rows)).Result);
+        return [.. results.OfType<TaskResult>()];
+    }
+
+    /// <summary>A refused study counts as one whose interval misses the truth.</summary>
+    private static double CoverageOf(TaskResult[] results, string term, double truth)
+    {
+        var estimates = results.Select(result => EstimateOf(result, term));
+        return estimates.Count(estimate => estimate.Low <= truth && truth <= estimate.High) / (double)Cohorts.Draws!.Value;
+    }
+
+    /// <summary>Robust errors take propensity weights as known, so those intervals are wide even if no value is missing.</summary>
+    private static double GreatestCoverageOf(ImputationScenario scenario, string term, double truth)
+    {
+        if (scenario.QuestionOf(imputations: 5).Propensity is null)
+        {
+            return 0.98;
+        }
+
+        return CoverageOf(RunMany(scenario with { LosesValues = false }), term, truth);
     }
 
     private static string? RefusalOf(ImputationScenario scenario, int rows) =>
