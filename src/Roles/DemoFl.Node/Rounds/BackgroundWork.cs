@@ -1,7 +1,6 @@
 using DemoFl.Consent;
 using DemoFl.Learning;
 using DemoFl.Sharing;
-using DemoFl.Storage;
 using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;

@@ -1,8 +1,6 @@
 using DemoFl.Consent;
-using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
-using DemoFl.Storage;
 
 namespace DemoFl.Node.Standby;
 

@@ -5,7 +5,6 @@ using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
 using DemoFl.Rounds;
-using DemoFl.Storage;
 
 namespace DemoFl.Sites;
 

@@ -1,4 +1,3 @@
-using DemoFl.Jobs;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.Rounds;

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Disclosure;
-using DemoFl.Consent;
 using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Plans;

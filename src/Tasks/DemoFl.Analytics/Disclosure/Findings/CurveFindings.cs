@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Studies;
-using DemoFl.Consent;
 
 namespace DemoFl.Analytics.Disclosure;
 
