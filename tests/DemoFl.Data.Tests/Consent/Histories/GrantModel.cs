@@ -14,6 +14,9 @@ internal sealed record GrantModel(ProposedVersion? Current, bool Holds, Immutabl
 {
     public static readonly GrantModel None = new(Current: null, Holds: false, Replaced: [], Closed: []);
 
+    /// <summary>Whether she has ended the project, and has approved no version since.</summary>
+    public bool IsEnded { get; private init; }
+
     /// <summary>The version within which a job of this one is answered and counted; null if it gets no answer.</summary>
     public ProposedVersion? Governing(ProposedVersion version)
     {
@@ -37,5 +40,5 @@ internal sealed record GrantModel(ProposedVersion? Current, bool Holds, Immutabl
     public GrantModel Propose(ProposedVersion version) => this with { Closed = Closed.Remove(version.Number) };
 
     /// <param name="versions">The number of versions so far.</param>
-    public static GrantModel Ended(int versions) => None with { Closed = [.. Enumerable.Range(0, versions)] };
+    public static GrantModel Ended(int versions) => None with { Closed = [.. Enumerable.Range(0, versions)], IsEnded = true };
 }

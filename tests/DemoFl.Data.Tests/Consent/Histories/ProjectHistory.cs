@@ -205,6 +205,11 @@ internal sealed class ProjectHistory : IAsyncDisposable
         string[] before = [.. PendingAsks.Select(ask => ask.Id)];
         string? broken = await JoinAndAnswerAsync(job, joins, answers);
         string[] pending = [.. PendingAsks.Select(ask => ask.Id)];
+        if (_model.IsEnded && PendingAsks.Any(ask => ask.Kind == AskKind.Project && !before.Contains(ask.Id)))
+        {
+            return "a job that is no proposal asks the owner about her ended project";
+        }
+
         _sections.UnionWith(pending.Except(before));
         _sections.IntersectWith(pending);
         bool isOneRequest = _sections.Count < 2 || Requests.Any(shown => _sections.All(id => shown.Named(id) is not null));

@@ -105,6 +105,7 @@ public sealed class ProjectHistoryTests(ITestOutputHelper output)
         ("propose, approve, ages, touch, doses, deny table, amend, approve, doses, accept, resume", "+---"),
         ("propose cohort, approve, training singling, accept, resume, retract, continue, training singling", "-+--"),
         ("propose, approve, ages, touch, doses, accept, resume, touch, training, accept, resume, retract, touch, curves", "+-+-+-"),
+        ("propose, approve, training, end, amend, approve, resume old, ages", "+-+"),
     ];
 
     public static IEnumerable<object[]> Scripts => Scripted.Select(script => new object[] { script.Steps, script.Outcomes });

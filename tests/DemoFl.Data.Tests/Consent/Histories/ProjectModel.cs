@@ -59,6 +59,8 @@ internal sealed class ProjectModel(Step proposal)
     /// <summary>Whether a new version of the project must be put to the owner.</summary>
     public bool TakesProposals => !IsRuledOut && _day <= LastDay && !_mayBeStale;
 
+    public bool IsEnded => _owner.Grant.IsEnded;
+
     public bool HasSeenEveryProposal { get; private set; } = true;
 
     private bool IsRuledOut => _isForbidden || (_isCapped && _day == 0);
