@@ -80,6 +80,7 @@ RULES = (
         allowed=(
             r"/DemoFl\.(Cli|Consent)/",
             *files("CodeStore", "DatasetConsent", "DeniedQuestions", "JobConsent", "PartyProjects", "PersonRequest", "PlanReview"),
+            *files("EarlierDenials"),
         ),
     ),
     Rule(

@@ -51,8 +51,13 @@ internal sealed class ProjectRoutes(StewardedProject[] projects, DecisionLog dec
     }
 
     /// <summary>Ends the project of this name on each of the node's datasets.</summary>
-    public Task EndAsync(HttpContext http) =>
-        ActAsync(http, found => OpenVersionsOf(found).DistinctBy(open => open.Project.Place).ToList().ForEach(open => open.End()));
+    public Task EndAsync(HttpContext http) => ActAsync(http, found =>
+        {
+            foreach (var version in OpenVersionsOf(found).DistinctBy(open => open.Project.Place))
+            {
+                version.End();
+            }
+        });
 
     public Task EmptyAsync(HttpContext http) => ActAsync(http, found => found.EmptyWorkspace());
 

@@ -54,13 +54,12 @@ internal sealed record Narrowing(string[] RemovedAnalysts, ProjectWork[] Removed
     /// <param name="after">The scope that she has set, within the proposed one.</param>
     public Narrowing Changed(ProjectScope proposed, ProjectScope before, ProjectScope after)
     {
-        var limits = new ProjectCounts(
-            Limit(counts => counts.Questions),
-            Limit(counts => counts.Calls),
-            Limit(counts => counts.Numbers),
-            Limit(counts => counts.ReleasedRows),
-            Limit(counts => counts.Rounds)
-        );
+        long questions = Limit(counts => counts.Questions);
+        long calls = Limit(counts => counts.Calls);
+        long numbers = Limit(counts => counts.Numbers);
+        long releasedRows = Limit(counts => counts.ReleasedRows);
+        long rounds = Limit(counts => counts.Rounds);
+        var limits = new ProjectCounts(questions, calls, numbers, releasedRows, rounds);
         string[] analysts = Removed(RemovedAnalysts, scope => scope.Analysts);
         var work = Removed(RemovedWork, scope => scope.Work);
         string[] columns = Removed(RemovedColumns, scope => scope.Columns);
@@ -74,7 +73,10 @@ internal sealed record Narrowing(string[] RemovedAnalysts, ProjectWork[] Removed
             RefusesExactCurves = after.ExactCurves == before.ExactCurves ? RefusesExactCurves : !after.ExactCurves,
         };
 
-        T[] Removed<T>(T[] earlier, Func<ProjectScope, T[]> term) => [.. earlier.Union(term(proposed)).Except(term(after))];
+        T[] Removed<T>(T[] earlier, Func<ProjectScope, T[]> term)
+        {
+            return [.. earlier.Union(term(proposed)).Except(term(after))];
+        }
 
         long Limit(Func<ProjectCounts, long> count) => Bound(count(Limits), scope => count(scope.Limits)) ?? Unlimited;
 

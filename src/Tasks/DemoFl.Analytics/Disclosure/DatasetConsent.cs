@@ -141,8 +141,18 @@ internal sealed class DatasetConsent(OwnerTableSource source)
     }
 
     /// <summary>Whether the ask that a pinned reading rests on is still approved.</summary>
-    public bool IsApproved(string id) =>
-        id == source.Project?.Id ? source.Project.Scope is not null : Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
+    public bool IsApproved(string id)
+    {
+        if (id == source.Project?.Id)
+        {
+            return source.Project.Scope is not null;
+        }
+
+        return Gate.GrantOf(source.Place, id) is not null && !IsOfOtherProject(id);
+    }
+
+    /// <summary>The version of the data that was last put to the owner under an ID; null if it was never asked.</summary>
+    public string? VersionOf(string id) => Gate.LastDecision(source.Place, id)?.Ask.Version;
 
     public bool IsRevoked(string id) => Gate.LastDecision(source.Place, id) is { IsRevoked: true };
 

@@ -89,13 +89,14 @@ internal sealed record ProjectTable(int[] Fields, RowSetSketch.PersonSet Persons
         var versions = OwnedProject.RecordOf(source.Place, project.Terms.Name).Versions;
         source.Consent.RequireFurther(request, isOutdated, repeats: [.. versions.Where(WasAskedIn).Select(id => AskIn(id).Id)]);
 
-        bool WasAskedIn(string version) => Gate.LastDecision(source.Place, AskIn(version).Id)?.Ask.Version == Version;
+        bool WasAskedIn(string version) => source.Consent.VersionOf(AskIn(version).Id) == Version;
 
         // A decision has only the last version of the table that was asked about.
         bool RestsOnApproval(ProjectUse use)
         {
             int position = Array.FindIndex(use.Tables, table => table.Checksum == Persons.Checksum);
-            return position >= 0 && (WasAskedIn(use.Id) || use.Tables[..position].Any(table => Persons.DistanceTo(table) < minRows));
+            bool followsCloseOne = use.Tables.Take(position).Any(table => Persons.DistanceTo(table) < minRows);
+            return position >= 0 && (WasAskedIn(use.Id) || followsCloseOne);
         }
     }
 
