@@ -46,11 +46,12 @@ internal sealed record Gate
             return new Verdict([]);
         }
 
+        var watch = Project?.Watch();
         using var listing = Job is null ? null : Requests?.Lock();
         Objection[] denials = [.. open.Select(DenialOf).OfType<Objection>()];
         if (Array.Exists(denials, denial => denial.Blocks))
         {
-            return new Verdict(denials);
+            return new Verdict(denials) { HasProjectChanged = watch };
         }
 
         Section[] undecided = [.. open.Except(denials.Select(denial => denial.Section))];
@@ -67,7 +68,7 @@ internal sealed record Gate
             NoteUse(section.Place, decision.Ask);
         }
 
-        return new Verdict([.. byApproval[false], .. denials], request);
+        return new Verdict([.. byApproval[false], .. denials], request) { HasProjectChanged = watch };
     }
 
     /// <summary>The same in a round. If the job waits, the node leaves the run instead of declining, so other jobs go on.</summary>
@@ -94,14 +95,11 @@ internal sealed record Gate
     /// <summary>The grant under an ask's ID, for any version of the data; null if there is none.</summary>
     public Grant? GrantOf(ConsentPlace place, string id) => GrantIn(LastDecision(place, id));
 
-    /// <summary>Notes that the job relies on the approval of a finding, if the owner has ever given one under this ID.</summary>
-    public void RelyOn(ConsentPlace place, string id)
-    {
-        if (LastDecision(place, id) is ({ State: RequestState.Approved } or { IsRevoked: true }) and { Ask: var ask })
-        {
-            NoteUse(place, ask);
-        }
-    }
+    /// <summary>The finding under an ID if the owner has approved it, even if she has since revoked that; otherwise null.</summary>
+    public static Ask? OnceApproved(ConsentPlace place, string id) =>
+        LastDecision(place, id) is ({ State: RequestState.Approved } or { IsRevoked: true }) and { Ask: { IsFinding: true } ask }
+            ? ask
+            : null;
 
     /// <summary>The verdict on the approvals on which the job relies. One that the owner has revoked is put to her again.</summary>
     public Verdict DecideOnUsed() => Decide([.. Requests!.Used.Revoked(Job!)]);
@@ -196,7 +194,7 @@ internal sealed record Gate
     {
         var (place, ask) = section;
         var store = new DecisionStore(place);
-        if (!store.Update(ask.Id, known => Stands(known, ask) && !LacksNarrowing(known) ? null : PendingAfter(known, section)))
+        if (!store.Update(ask.Id, known => Stands(known, ask) ? null : PendingAfter(known, ask)))
         {
             return false;
         }
@@ -208,10 +206,6 @@ internal sealed record Gate
 
         store.Prune();
         return true;
-
-        // A migrated version of a project has inherited nothing from the others.
-        bool LacksNarrowing(Decision? known) =>
-            known is { State: RequestState.Pending, Narrowed: null } && OwnedProject.InheritedScope(section) is not null;
 
         // Another announcement under a job's number ends the request or the approval of the earlier one, but not its denial.
         bool IsReplaced(Decision other)
@@ -230,13 +224,12 @@ internal sealed record Gate
             _ => false,
         };
 
-    private static Decision PendingAfter(Decision? known, Section section) =>
-        new(section.Ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
+    private Decision PendingAfter(Decision? known, Ask ask) =>
+        new(ask, RequestState.Pending, TimeProvider.System.GetUtcNow())
         {
             WasDenied = known is { IsRefusal: true } or { WasDenied: true },
             IsRevoked = known is { IsRevoked: true },
-            Narrowed = known?.Narrowed ?? OwnedProject.InheritedScope(section),
-            InheritsNarrowing = known is null or { InheritsNarrowing: true },
+            Proposals = known?.Proposals ?? (ask.Kind == AskKind.Project && Job is not null ? [Job.Run] : null),
         };
 }
 

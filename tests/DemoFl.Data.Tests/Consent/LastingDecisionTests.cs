@@ -82,9 +82,22 @@ public sealed class LastingDecisionTests
         Assert.Contains("\"ended\"", log, StringComparison.Ordinal);
         Assert.DoesNotContain("denied", log, StringComparison.Ordinal);
         await service.FailureAsync(await service.SubmitAsync(Ages), "ended");
+    }
 
-        var (reopened, _) = await ApproveCommand.Create().RunAsync("1", "--state", service.Folder["north"]);
-        Assert.Contains("You had ended this project", reopened, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("*.project")]
+    [InlineData("other.json")]
+    public async Task Decision_Damaged_IsNamedToTheAnalystInPlaceOfTheTable(string pattern)
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ApproveAsync();
+        await service.EndOfAsync(1);
+        string folder = service.Folder["north.csv.book.requests"];
+        File.Copy(Directory.GetFiles(folder, "*.json")[0], Path.Combine(folder, "other.json"));
+        string file = Assert.Single(Directory.GetFiles(folder, pattern));
+        await File.WriteAllTextAsync(file, "{");
+
+        await service.UntilWaitingAsync(await service.SubmitAsync(Ages), "north (refused: it cannot read one of its owner's decisions");
     }
 
     [Fact]

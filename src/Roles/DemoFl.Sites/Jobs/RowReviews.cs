@@ -5,7 +5,6 @@ using DemoFl.Node.Standby;
 using DemoFl.Protocol;
 using DemoFl.Relay.Jobs;
 using DemoFl.Rounds;
-using DemoFl.Storage;
 
 namespace DemoFl.Sites;
 
@@ -101,12 +100,7 @@ internal sealed class RowReviews(SiteSettings host, DatasetCatalog datasets, int
 
     private Node.NodeRefusedException Unreadable(Exception cause)
     {
-        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
-        if (SharedLogs.IsLoss(cause))
-        {
-            holdup = holdup with { Told = DropReasons.LogLost };
-        }
-
+        var holdup = Holdup.OfRecords(cause) ?? (FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable);
         return holdup.ToException(host.NameOf(party), Refusals.Line(cause).TrimEnd('.'));
     }
 

@@ -80,7 +80,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
             // A job that has begun ends with the approval, and does not wait for a new one.
             if (!_begun.ContainsKey(offer.Run))
             {
-                RequireApproved(offer, project, consent);
+                RequireApproved(offer, project.Enter(JobOf(offer).IsProposal), consent);
             }
 
             RequireWithinScope(offer, project);
@@ -322,21 +322,17 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
             };
         }
 
-        Reports.Add(project.Id, source.Book);
+        Reports.Add(Of(offer)!.Id, source.Book);
         consent.RequireGrants(offer, new Section(source.Place, request));
     }
 
     /// <summary>An answer with noise hides a few changed persons, and is bounded by the privacy budget.</summary>
     private void RequireKnownVersion(JobOffer offer, ProjectGrant project, ProjectTable table)
     {
-        var source = placeOf(offer);
-        RowSetSketch.PersonSet[] answered = [];
-        ExactGroup.Enter(() => answered = OwnerBook.Open(source.Book).ProjectTables());
-        if (offer.Terms.Noise is null && table.RequestAfter(project, answered, host.MinRows) is { } request)
+        if (offer.Terms.Noise is null)
         {
-            // Putting the earlier table back, or changing more of it, also ends the wait.
             var written = LastWrite(offer);
-            source.Consent.RequireFurther(request, isOutdated: () => LastWrite(offer) != written);
+            table.RequireApproval(placeOf(offer), project, host.MinRows, isOutdated: () => LastWrite(offer) != written);
         }
     }
 
@@ -399,7 +395,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
 
     private NodeRefusedException Unreadable(Exception cause)
     {
-        var holdup = FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable;
+        var holdup = Holdup.OfRecords(cause) ?? (FullDisk.Caused(cause) ? Holdup.DiskFault : Holdup.Unreadable);
         return holdup.ToException(_name, Refusals.Line(cause).TrimEnd('.'));
     }
 

@@ -3,6 +3,7 @@ using DemoFl.Cli.Commands;
 using DemoFl.Consent;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
+using DemoFl.Sites.Tests.Projects;
 
 namespace DemoFl.Sites.Tests.Training;
 
@@ -11,6 +12,8 @@ namespace DemoFl.Sites.Tests.Training;
 public sealed class TrainingFindingTests
 {
     private const string Revoked = "its owner has withdrawn an approval that the job needs; its owner can approve it with `demofl approve";
+
+    private const string WaitsAgain = "north (it waits for its owner's approval, which she has revoked";
 
     [Theory]
     [InlineData("solver=lbfgs")]
@@ -30,6 +33,31 @@ public sealed class TrainingFindingTests
         Assert.DoesNotContain("Unchanged", text, StringComparison.Ordinal);
         await sites.TrainAsync("stay", work, "seed=2");
         Assert.Empty(sites.Findings);
+    }
+
+    [Fact]
+    public async Task Trees_OnRowsCloseToAQueryWhoseApprovalIsRevoked_WaitAgain()
+    {
+        await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["regression", "trees"] });
+        string[] keys = ["project=none", $"schema={service.Folder["schema.json"]}", "sites=east,north,south"];
+        string[] trees = [.. keys, "task=trees", "rounds=1"];
+        await service.AskAsync([.. keys, "task=regression", "columns=dose"]);
+        service.CorrectOnePatient();
+        var first = service.EndOfAsync(await service.SubmitAsync(trees));
+        await Polling.UntilAsync(() => ApproveAll(service.Pending) && first.IsCompleted);
+        var finding = FindingAt(service, "north");
+        Assert.Equal("trees on nearly the same rows as an earlier answer", finding.Ask.Title);
+
+        Assert.True(finding.Decide(RequestState.Pending));
+
+        uint later = await service.SubmitAsync(trees);
+        var waiting = service.UntilWaitingAsync(later, WaitsAgain);
+        await Polling.UntilAsync(() => ApproveAll(JobRequestsOf(service)) && waiting.IsCompleted);
+        await waiting;
+        Assert.Equal(finding.Ask.Id, Assert.Single(service.Pending).Approve()!.Ask.Id);
+        await service.ResultAsync(later);
+
+        static bool ApproveAll(ShownRequest[] requests) => Array.TrueForAll(requests, request => request.Approve() is not null);
     }
 
     [Fact]
@@ -182,8 +210,10 @@ public sealed class TrainingFindingTests
         }
 
         Array.ForEach(JobRequestsOf(service), request => request.Approve());
-        await service.FailureAsync(later, Revoked);
-        Assert.Equal(0, (int)(await service.EndOfAsync(later)).RoundsCommitted);
+        await service.UntilWaitingAsync(later, WaitsAgain);
+        Assert.Equal(0, (int)(await service.Client.ShowAsync(later)).RoundsCommitted);
+        Assert.Equal(AskKind.Question, Assert.Single(service.Pending).Approve()!.Ask.Kind);
+        await service.ResultAsync(later);
     }
 
     [Fact]
@@ -253,6 +283,31 @@ public sealed class TrainingFindingTests
         Array.ForEach(service.Pending, request => request.Approve());
 
         await service.FailureAsync(job, "Its owner has denied that");
+    }
+
+    [Theory]
+    [InlineData("where=lab <= 20", "You have denied its filter")]
+    [InlineData("on-party-lost=continue", "An earlier denial may stop it")]
+    public async Task Request_AnEarlierDenialStillStopsTheJob_SaysSoWithItsId(string key, string words)
+    {
+        await using var sites = await DiagnosisOwners.StartAsync(seed: 1, sites: 4);
+        var service = sites.Service;
+        uint first = await sites.SubmitAsync("died", "solver=sgd", "rounds=1", key);
+        await ApproveJobAsync(service, owners: 4);
+        var denied = service.RequestsAt("north").Single(request => request.IsPending).Deny("")!;
+        await sites.JobCommandAsync("stop", $"{first}");
+        await service.EndOfAsync(first);
+
+        await sites.SubmitAsync("died", "solver=sgd", "rounds=2", key);
+
+        await Polling.UntilAsync(() => JobRequestsOf(service).Length == 4);
+        var text = TextAt("north");
+        Assert.StartsWith(words, text.LineOf("Also").Text, StringComparison.Ordinal);
+        Assert.Contains(text.Details.SelectMany(part => part.Lines), line => line.Contains(denied.Ask.Id, StringComparison.Ordinal));
+        Assert.DoesNotContain(words, TextAt("east").LineOf("Also").Text, StringComparison.Ordinal);
+
+        RequestText TextAt(string site) =>
+            RepeatedRequest.WithWhole(service.RequestsAt(site).Single(request => request is { IsPending: true, Ask.Kind: AskKind.Job }));
     }
 
     [Fact]

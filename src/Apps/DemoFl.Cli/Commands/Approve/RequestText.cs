@@ -98,12 +98,12 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
     /// <summary>The terms of a project that its owner has changed; empty if there are none.</summary>
     private static string NarrowingOf(Decision decision)
     {
-        if (decision.Narrowed is not { } narrowed || ProjectTerms.Find(decision.Ask.Terms) is not { } terms)
+        if (decision.Project is not { } project || ProjectTerms.Find(decision.Ask.Terms) is not { } terms)
         {
             return "";
         }
 
-        string changes = ProjectWords.Changes(terms, terms.Scope, terms.Scope.Within(narrowed));
+        string changes = ProjectWords.Changes(terms, terms.Scope, project.Narrowing.AppliedTo(terms.Scope));
         return changes is "" ? "" : $"The rest describes the proposal. At your site, these terms hold instead: {changes}.";
     }
 
@@ -116,6 +116,7 @@ internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSect
 
     private static List<RequestSection> SectionsOf(JobRequest job) =>
         [
+            new("Your denials, which stop the job if it needs the same, until you revoke them", job.Denials ?? []),
             new("The functions and their arguments", job.Functions ?? []),
             new("What the job reveals", job.Reveals),
             new(
