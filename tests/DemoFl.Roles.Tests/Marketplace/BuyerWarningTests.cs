@@ -98,7 +98,7 @@ public sealed class BuyerWarningTests
         }
     }
 
-    private static Task SetRulesAsync(Members.Member owner, OwnerRules rules) =>
+    private static Task<string[]> SetRulesAsync(Members.Member owner, OwnerRules rules) =>
         owner.ChangeAsync(owner.Tables.Single().Id, rules, default);
 
     private static async Task<string[]> WarningsAsync(TriedMarket market) =>

@@ -1,5 +1,4 @@
 using DemoFl.Jobs;
-using DemoFl.V1;
 
 namespace DemoFl.Sites.Tests.Projects;
 
