@@ -220,9 +220,16 @@ internal sealed record Gate
         {
             { IsRefusal: true } => known.Ask.Version == ask.Version,
             { State: RequestState.Approved } => GrantIn(known)?.Covers(ask) == true,
-            { State: RequestState.Pending } => known.Ask.Covers(ask) && (known.Ask.Summary is not null || ask.Summary is null),
+            { State: RequestState.Pending } => known.Ask.Covers(ask) && !SaysMore(ask, known.Ask),
             _ => false,
         };
+
+    /// <summary>Whether an ask has a summary, or a project's comparison with another version, that the waiting one lacks.</summary>
+    private static bool SaysMore(Ask ask, Ask waiting)
+    {
+        bool addsComparison = ask.Summary is { Changed.Length: > 0 } && waiting.Summary is not { Changed.Length: > 0 };
+        return (ask.Summary is not null && waiting.Summary is null) || (ask.Kind == AskKind.Project && addsComparison);
+    }
 
     private Decision PendingAfter(Decision? known, Ask ask) =>
         new(ask, RequestState.Pending, TimeProvider.System.GetUtcNow())

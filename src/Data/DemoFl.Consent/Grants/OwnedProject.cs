@@ -41,7 +41,8 @@ internal sealed record OwnedProject(ConsentPlace Place, Decision Decision, Proje
     /// <summary>The version whose approval and counts hold for this one's jobs: one that has replaced and admits it, or itself.</summary>
     public OwnedProject Governing()
     {
-        var current = Record.HasReplaced(Id) && Record.Current is { } id ? Find(Place, id) : null;
+        bool isReplaced = Record.HasReplaced(Id) && Decision.State != RequestState.Denied;
+        var current = isReplaced && Record.Current is { } id ? Find(Place, id) : null;
         return current is not null && current.Terms.Admits(Terms) ? current : this;
     }
 

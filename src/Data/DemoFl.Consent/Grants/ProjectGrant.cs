@@ -49,8 +49,10 @@ internal sealed class ProjectGrant(ProjectTerms terms, Func<ConsentPlace> place,
     {
         var present = Place;
         var watched = new ProjectGrant(terms, () => present, job, clock);
-        string? seen = watched.Scope?.ToJson();
-        return () => watched.Scope?.ToJson() != seen;
+        string seen = Standing();
+        return () => Standing() != seen;
+
+        string Standing() => $"{new DecisionStore(present).CurrentVersionOf(terms.Name)} {watched.Scope?.ToJson()}";
     }
 
     /// <summary>Returns the version that a job must put to the gate. A proposal has its own, and any other the governing one.</summary>

@@ -24,6 +24,9 @@ internal sealed partial class DecisionStore
         return ReadProject(name) ?? converted;
     }
 
+    /// <summary>The ID in a project's stored record, or null. It reads one file, so a waiting job can poll it.</summary>
+    public string? CurrentVersionOf(string name) => ReadProject(name)?.Current;
+
     /// <summary>Changes the owner's restrictions, if a version's request is still the one that she has read.</summary>
     public bool Narrow(Ask seen, Func<Narrowing, Narrowing> change)
     {
@@ -156,7 +159,8 @@ internal sealed partial class DecisionStore
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw Damaged(path, e);
+            string remedy = "restore it from a backup. Deleting it removes your narrowing, and the project is put to you again";
+            throw UnreadableDecision.Marked(new InvalidDataException($"{path} is damaged; {remedy}.", e));
         }
     }
 

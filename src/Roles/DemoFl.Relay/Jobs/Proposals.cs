@@ -45,7 +45,9 @@ internal static class Proposals
         }
 
         string name = job.Settings[JobInput.Project.Key];
-        var newest = store.All.LastOrDefault(other => IsNamed(other, name) && other.State is not (JobState.Stopped or JobState.Failed));
+
+        // A proposal fails if one owner denies it, and the others' approvals still stand.
+        var newest = store.All.LastOrDefault(other => IsNamed(other, name) && other.State != JobState.Stopped);
         if (newest is null || newest.Author == caller.Name)
         {
             return;

@@ -301,7 +301,7 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
     private void RequireApproved(JobOffer offer, ProjectGrant project, JobConsent consent)
     {
         var source = placeOf(offer);
-        var request = Gate.LastDecision(source.Place, project.Id) is { IsOver: false } known ? known.Ask : null;
+        var request = Gate.LastDecision(source.Place, project.Id) is { IsOver: false } known && !IsOvertaken(known) ? known.Ask : null;
 
         // An approval for one address and account does not hold for another.
         var service = host.Data.ServiceNamed(offer.Dataset);
@@ -324,6 +324,13 @@ internal sealed class PartyProjects(SiteSettings host, DatasetCatalog datasets, 
 
         Reports.Add(Of(offer)!.Id, source.Book);
         consent.RequireGrants(offer, new Section(source.Place, request));
+    }
+
+    /// <summary>Whether a request waits that was worded before the owner approved another version, which it would now replace.</summary>
+    private static bool IsOvertaken(Decision version)
+    {
+        bool wouldReplace = version is { State: RequestState.Pending, Project.Current: { } current } && current != version.Ask.Id;
+        return wouldReplace && string.IsNullOrEmpty(version.Ask.Summary?.Changed);
     }
 
     /// <summary>An answer with noise hides a few changed persons, and is bounded by the privacy budget.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Projects;
 using DemoFl.Cli.Tests;
+using DemoFl.Consent;
 using DemoFl.Hosting;
 using DemoFl.Hosting.Remote;
 
@@ -97,6 +98,66 @@ public sealed class ProjectVersionTests
         var lines = log.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!);
         var decisions = lines.Where(line => line["by"] is not null).Select(line => $"{line["outcome"]}");
         Assert.Equal(["approved", "narrowed", "widened", "changed"], decisions);
+    }
+
+    [Fact]
+    public async Task Steward_SetsThePresentLimitByName_HoldsAWaitingVersionToIt()
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ApproveAsync("max-questions=20");
+        await service.ProposeAsync("max-questions=300");
+        await service.PendingAsync(service.Sites.Length);
+
+        await service.StewardAsync("north", "--set", "max-questions=20");
+
+        Assert.Equal([20, 20], StewardedProject.In(service.RequestsAt("north")).Select(version => version.Project.Scope.Limits.Questions));
+    }
+
+    [Fact]
+    public async Task Version_StillWaitsWhenALaterOneIsApproved_SaysThatItWouldReplaceIt()
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ProposeAsync("max-questions=300");
+        await service.PendingAsync(service.Sites.Length);
+        string earlier = service.RequestsAt("north").Single().Ask.Id;
+        await service.ProposeAsync("max-questions=20");
+        await service.PendingAsync(2 * service.Sites.Length);
+
+        service.RequestsAt("north").Single(request => request.Ask.Id != earlier).Approve();
+
+        await Polling.UntilAsync(() => service.Pending.SelectMany(request => request.Ask.Details).Any(SaysSo));
+
+        static bool SaysSo(string line) => line.Contains("Approving it replaces the earlier version", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Version_DeniedBeforeItWasReplaced_RunsNoJob()
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ApproveAsync();
+        await service.EndOfAsync(1);
+        service.RequestsAt("north").Single().Decide(RequestState.Denied);
+        await service.ApproveAsync("max-questions=300");
+
+        await service.FailureAsync(await service.SubmitAsync([.. Ages, "project=1"]), "its owner has denied");
+    }
+
+    [Fact]
+    public async Task Proposal_ThatOneOwnerHasDenied_KeepsItsName()
+    {
+        await using var service = await TrialProject.StartAsync();
+        var removed = await service.AddUserAsync("bob", "analyst");
+        await service.ApproveAsync("analysts=admin,bob");
+        await service.EndOfAsync(1);
+        await service.ProposeAsync("analysts=admin");
+        var requests = await service.PendingAsync(service.Sites.Length);
+        requests[0].Decide(RequestState.Denied);
+        Array.ForEach(requests[1..], request => request.Approve());
+        await service.FailureAsync(2, "its owner has denied");
+
+        var refusal = await Assert.ThrowsAsync<CliException>(() => removed.RetryAsync(1));
+
+        Assert.Contains("Only its analysts or an administrator can propose", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task AssertUndecidableAsync(HostedFederation service, string words, params string[] options)

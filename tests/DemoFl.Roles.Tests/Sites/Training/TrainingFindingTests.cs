@@ -35,8 +35,10 @@ public sealed class TrainingFindingTests
         Assert.Empty(sites.Findings);
     }
 
-    [Fact]
-    public async Task Trees_OnRowsCloseToAQueryWhoseApprovalIsRevoked_WaitAgain()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Trees_OnRowsCloseToAQueryWhoseApprovalIsRevoked_WaitAgain(bool hasFewerColumns)
     {
         await using var service = await TrialProject.StartAsync(policy: new OwnerPolicy { Subjects = ["regression", "trees"] });
         string[] keys = ["project=none", $"schema={service.Folder["schema.json"]}", "sites=east,north,south"];
@@ -49,6 +51,11 @@ public sealed class TrainingFindingTests
         Assert.Equal("trees on nearly the same rows as an earlier answer", finding.Ask.Title);
 
         Assert.True(finding.Decide(RequestState.Pending));
+        if (hasFewerColumns)
+        {
+            string schema = File.ReadAllText(service.Folder["schema.json"]);
+            service.Folder.Write("schema.json", schema.Replace("\"age\",", "\"age\", \"exclude\": true,", StringComparison.Ordinal));
+        }
 
         uint later = await service.SubmitAsync(trees);
         var waiting = service.UntilWaitingAsync(later, WaitsAgain);

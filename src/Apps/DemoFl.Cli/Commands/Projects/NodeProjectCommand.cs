@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Analytics.Projects;
+using DemoFl.Consent;
 using DemoFl.Jobs;
 using DemoFl.Privacy;
 using DemoFl.Sites;
@@ -200,6 +201,28 @@ internal sealed class NodeProjectCommand
         }
 
         only.Narrow(changes);
+
+        // A waiting version may ask for more, which a term that is set to its present value must remove too.
+        foreach (var waiting in chosen.Where(version => version != only && version.Project.Decision.State == RequestState.Pending))
+        {
+            NarrowWaiting(waiting, changes);
+        }
+    }
+
+    private static void NarrowWaiting(StewardedProject waiting, string[] changes)
+    {
+        try
+        {
+            var present = OwnedProject.Find(waiting.Project.Place, waiting.Project.Id) ?? waiting.Project;
+            (waiting with { Project = present }).Narrow(changes);
+        }
+        catch (SettingsException e)
+        {
+            throw new CliException(
+                $"The approved version has these terms now, but the one in request {waiting.Shown.Number} cannot take them. "
+                    + $"Narrow it by its number before you approve it. {e.Message}"
+            );
+        }
     }
 
     /// <summary>The version that a name stands for on one dataset: the one that was approved last, or else the newest.</summary>

@@ -53,7 +53,7 @@ internal static class RowCountRound
 
         long[] Stored(long[] counts)
         {
-            if (hasCauses && counts[wordOfCauses] >= study.MinRows)
+            if (hasCauses && counts[wordOfCauses] >= OtherCauses.PersonsOfCode)
             {
                 return new long[CohortWords];
             }

@@ -11,11 +11,11 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal sealed class OtherCauses
 {
+    /// <summary>So many persons make a value a code. It is not min-rows, which an analyst could vary until it shows a count.</summary>
+    public const int PersonsOfCode = 10;
+
     /// <summary>The most frequent values of a number that are judged one by one.</summary>
     private const int MaxCodes = 10;
-
-    /// <summary>So many persons make a value a code. It is not min-rows, which an analyst could vary until it shows a count.</summary>
-    private const int PersonsOfCode = 10;
 
     private const int NamesShown = 5;
 
@@ -80,8 +80,8 @@ internal sealed class OtherCauses
     }
 
     /// <summary>
-    /// A site's persons whose code is declared neither as competing nor as censoring, up to min-rows. The filter selects no rows for this,
-    /// so a refusal cannot be aimed at a person.
+    /// A site's persons whose code is declared neither as competing nor as censoring, up to <see cref="PersonsOfCode"/>. The filter selects
+    /// no rows for this, so a refusal cannot be aimed at a person.
     /// </summary>
     public static int CountUndeclared(StudyQuestion question, OwnerTable table)
     {
@@ -102,7 +102,7 @@ internal sealed class OtherCauses
             {
                 if (selectsCodes && causes._censoring is [])
                 {
-                    return question.MinRows;
+                    return PersonsOfCode;
                 }
 
                 continue;
@@ -118,14 +118,14 @@ internal sealed class OtherCauses
 
         var further = causes.Further(values);
         var concerned = table.All.Where(row => Array.Exists(further, outcome => table[outcome.Field][row] == outcome.Value));
-        return Math.Min(question.MinRows, PersonsIn(concerned));
+        return Math.Min(PersonsOfCode, PersonsIn(concerned));
 
         bool IsFrequent(IEnumerable<int> rows) => PersonsIn(rows) >= PersonsOfCode;
 
         int PersonsIn(IEnumerable<int> rows) => table.Persons?.CountIn(rows) ?? rows.Count();
     }
 
-    /// <summary>The refusal of a question whose sites together have min-rows such persons.</summary>
+    /// <summary>The refusal of a question whose sites together have enough such persons.</summary>
     public static StudyRefusal RefusalOfCodes(StudyQuestion question)
     {
         if (Of(Analysis.Of(question)) is not { Numbers: [var first, ..] } causes)
