@@ -101,6 +101,10 @@ internal sealed record Gate
             ? ask
             : null;
 
+    /// <summary>The IDs of the stored asks about the same finding as this one, whatever their columns.</summary>
+    public static IEnumerable<string> AsksLike(ConsentPlace place, Ask ask) =>
+        Decisions(place, ask.Kind).Where(decision => decision.Ask.Title == ask.Title).Select(decision => decision.Ask.Id);
+
     /// <summary>The verdict on the approvals on which the job relies. One that the owner has revoked is put to her again.</summary>
     public Verdict DecideOnUsed() => Decide([.. Requests!.Used.Revoked(Job!)]);
 

@@ -11,11 +11,6 @@ namespace DemoFl.Trees;
 /// <summary>Lets the owner decide where the disclosure log would refuse trees for their changed sites or rows.</summary>
 internal static class TreeAdmission
 {
-    private const string Title = "trees on nearly the same rows as an earlier answer";
-
-    /// <summary>The beginning of each such ask's terms, from which its stored ID follows.</summary>
-    private const string TermsOfAll = $"question: {Title}\n";
-
     /// <summary>Returns whether the owner has approved an entry that the log refuses. Otherwise the log's own rules apply.</summary>
     /// <exception cref="NoAnswerException">The owner's approval is missing.</exception>
     public static bool IsApproved(Func<OwnerTableSource> source, OwnerBook log, RoundOrder order, ExactAnswers trees, TableTask task)
@@ -34,9 +29,8 @@ internal static class TreeAdmission
         if (log.RefusalOf(trees) is not { } refusal)
         {
             // The log may have these rows only because the owner has approved them for earlier trees, perhaps with more columns.
-            var asks = Gate.Decisions(source().Place, AskKind.Question).Select(decision => decision.Ask);
-            var ofTrees = asks.Where(ask => ask.Terms.StartsWith(TermsOfAll, StringComparison.Ordinal));
-            source().Consent.RequireEarlier(ofTrees.Select(ask => ask.Id), waitsInQueue: true);
+            var earlierAsks = Gate.AsksLike(source().Place, RequestOf(trees, task, refusal: ""));
+            source().Consent.RequireEarlier(earlierAsks, waitsInQueue: true);
             return false;
         }
 
@@ -62,9 +56,10 @@ internal static class TreeAdmission
 
     private static Ask RequestOf(ExactAnswers trees, TableTask task, string refusal)
     {
+        const string Title = "trees on nearly the same rows as an earlier answer";
         var finding = FindingWords.Worst([new DisclosureFinding(FindingKind.CloseCohort, [], [], trees.Least)])!;
         string columns = TextTable.Printable(string.Join(", ", task.ColumnNames));
-        return new Ask(AskKind.Question, $"{TermsOfAll}columns: {columns}\n", Title)
+        return new Ask(AskKind.Question, $"question: {Title}\ncolumns: {columns}\n", Title)
         {
             Version = $"{trees.Columns.Values.Aggregate(0UL, (digest, column) => Mixing.Of(digest ^ column.Digest)):x16}",
             Details = [$"It is held back: {refusal}."],
