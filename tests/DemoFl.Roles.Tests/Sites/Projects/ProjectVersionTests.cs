@@ -114,6 +114,21 @@ public sealed class ProjectVersionTests
     }
 
     [Fact]
+    public async Task Steward_SetsALimitAboveAWaitingVersions_IsToldOfThatRequest()
+    {
+        await using var service = await TrialProject.StartAsync();
+        await service.ApproveAsync("max-questions=300");
+        await service.ProposeAsync("max-questions=20");
+        await service.PendingAsync(service.Sites.Length);
+        string[] narrow = ["node", "project", "trial", "--set", "max-questions=100", "--state", service.Folder["north"]];
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(narrow);
+
+        Assert.Contains("The approved version has these terms now, but the one in request", error, StringComparison.Ordinal);
+        Assert.Equal(2, exitCode);
+    }
+
+    [Fact]
     public async Task Version_StillWaitsWhenALaterOneIsApproved_SaysThatItWouldReplaceIt()
     {
         await using var service = await TrialProject.StartAsync();
