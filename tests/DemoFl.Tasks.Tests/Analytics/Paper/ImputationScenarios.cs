@@ -44,9 +44,6 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
     /// <summary>The rows of each of many studies.</summary>
     public int Rows { get; init; } = 1_000;
 
-    /// <summary>False for the same studies with all of their values.</summary>
-    public bool LosesValues { get; init; } = true;
-
     public StudyQuestion QuestionOf(int imputations)
     {
         string task = Formula.StartsWith("Surv", StringComparison.Ordinal) ? "cox" : "glm";
@@ -57,7 +54,7 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
     public double[][][] SitesOf(int seed, int rows)
     {
         var random = new Random(seed);
-        return [.. Enumerable.Range(0, 3).Select(site => RowsOf(new Chance(random, site, LosesValues), rows * (3 + site) / 12))];
+        return [.. Enumerable.Range(0, 3).Select(site => RowsOf(new Chance(random, site), rows * (3 + site) / 12))];
     }
 
     private double[][] RowsOf(Chance chance, int count)
@@ -74,7 +71,7 @@ internal sealed record ImputationScenario(string Formula, (string Term, double V
 }
 
 /// <summary>The draws of one site.</summary>
-internal sealed record Chance(Random Random, int Site, bool LosesValues)
+internal sealed record Chance(Random Random, int Site)
 {
     /// <summary>The sites differ in their covariates by this.</summary>
     public double Shift => 0.3 * (Site - 1);
@@ -95,7 +92,7 @@ internal sealed record Chance(Random Random, int Site, bool LosesValues)
     public double Wait(double logRate) => Exponential.Sample(Random, Math.Exp(logRate));
 
     /// <summary>A value that is missing in 40 % of the rows if the signal is about standard normal, and more often if it is high.</summary>
-    public double Lost(double value, double signal) => Odds(signal - 0.5) == 1 && LosesValues ? double.NaN : value;
+    public double Lost(double value, double signal) => Odds(signal - 0.5) == 1 ? double.NaN : value;
 }
 
 /// <summary>Each kind of model that takes imputations, and each kind of column, with strong effects.</summary>

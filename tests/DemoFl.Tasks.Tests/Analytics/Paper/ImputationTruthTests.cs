@@ -58,7 +58,7 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
             double coverage = CoverageOf(results, term, truth);
             string line = $"{name}, {term}: {mean:0.000} for {truth}, simulation error {error:0.0000}, coverage {coverage:0.000}";
             output.WriteLine(line);
-            if (Math.Abs(mean - truth) > 3 * error || coverage < 0.92 || coverage > GreatestCoverageOf(scenario, term, truth))
+            if (Math.Abs(mean - truth) > 3 * error || coverage is < 0.92 or > 0.98)
             {
                 failures.Add(line);
             }
@@ -292,17 +292,6 @@ public sealed class ImputationTruthTests(ITestOutputHelper output) : InMemoryFol
     {
         var estimates = results.Select(result => EstimateOf(result, term));
         return estimates.Count(estimate => estimate.Low <= truth && truth <= estimate.High) / (double)Cohorts.Draws!.Value;
-    }
-
-    /// <summary>Robust errors take propensity weights as known, so those intervals are wide even if no value is missing.</summary>
-    private static double GreatestCoverageOf(ImputationScenario scenario, string term, double truth)
-    {
-        if (scenario.QuestionOf(imputations: 5).Propensity is null)
-        {
-            return 0.98;
-        }
-
-        return CoverageOf(RunMany(scenario with { LosesValues = false }), term, truth);
     }
 
     private static string? RefusalOf(ImputationScenario scenario, int rows) =>
